@@ -1,8 +1,14 @@
 package io.weirlog.server.security;
 
+import com.google.re2j.Pattern;
+
 /// Which topics a subscription by pattern can mean.
 public final class TopicPatterns {
     private static final String SPECIAL = "\\.+*?()|[]{}^$";
+
+    /// Makes the character before it optional. Flags and empty quotations do not separate a repetition from that
+    /// character: `ab(?i)*` matches `a`.
+    private static final Pattern OPTIONAL = Pattern.compile("(?:\\+|\\(\\?[a-zA-Z-]*\\)|\\\\Q\\\\E)*[*?{]");
 
     private TopicPatterns() {}
 
@@ -18,16 +24,13 @@ public final class TopicPatterns {
             if (c == '\\' && i + 1 < pattern.length() && SPECIAL.indexOf(pattern.charAt(i + 1)) >= 0) {
                 c = pattern.charAt(++i);
             } else if (SPECIAL.indexOf(c) >= 0) {
-                return mayBeMissing(c) ? prefix.substring(0, Math.max(0, prefix.length() - 1)) : prefix.toString();
+                return OPTIONAL.matcher(pattern.substring(i)).lookingAt()
+                        ? prefix.substring(0, Math.max(0, prefix.length() - 1))
+                        : prefix.toString();
             }
             prefix.append(c);
             i++;
         }
         return prefix.toString();
-    }
-
-    /// What stands before one of these.
-    private static boolean mayBeMissing(char operator) {
-        return operator == '*' || operator == '?' || operator == '{';
     }
 }

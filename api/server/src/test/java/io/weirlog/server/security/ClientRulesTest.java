@@ -2,6 +2,8 @@ package io.weirlog.server.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.HostPattern;
 import io.weirlog.metadata.access.Operation;
@@ -83,5 +85,32 @@ class ClientRulesTest {
     })
     void aPatternBeginsAsAllItsNamesDo(String pattern, String prefix) {
         assertEquals(prefix, TopicPatterns.prefix(pattern));
+    }
+
+    /// Flags and empty quotations match nothing, so a repetition behind them applies to the character before.
+    @Test
+    void noNameThatMatchesLacksThePrefix() {
+        var parts = List.of("", "b", "+", "?", "*", "{0}", "(?i)", "(?-s)", "(?)", "\\Q\\E", "(b)", "\\.");
+        for (var one : parts) {
+            for (var two : parts) {
+                for (var three : parts) {
+                    assertPrefixOfMatches("ab" + one + two + three + ".*");
+                }
+            }
+        }
+    }
+
+    private static void assertPrefixOfMatches(String text) {
+        Pattern pattern;
+        try {
+            pattern = Pattern.compile(text);
+        } catch (PatternSyntaxException e) {
+            return;
+        }
+        for (var name : List.of("x", "ax", "abx", "abbx", "ab.x", "abbbx")) {
+            if (pattern.matches(name)) {
+                assertEquals(true, name.startsWith(TopicPatterns.prefix(text)), text + " matches " + name);
+            }
+        }
     }
 }
