@@ -9,6 +9,7 @@ import io.weirlog.server.relay.Routes;
 import io.weirlog.server.request.OpenStreams;
 import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeInitialized;
 import io.weirlog.v1.ConsumeRequest;
@@ -49,6 +50,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     private final ConsumeResponses responses;
     private final Executor sequential;
     private final Context context = Context.current();
+    private final CallRights rights = CallRights.current();
     private final Optional<RemoteSources.Means> remote;
     private final Optional<GroupPort> groups;
     private final AtomicBoolean pumpQueued = new AtomicBoolean();
@@ -303,6 +305,10 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             held = now;
             wake();
         }
+    }
+
+    CallRights rights() {
+        return rights;
     }
 
     ConsumeResponses responses() {

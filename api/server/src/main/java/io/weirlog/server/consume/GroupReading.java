@@ -81,10 +81,18 @@ final class GroupReading implements GroupMembership.Stream {
             Collection<TopicPartition> partitions, Map<TopicPartition, CommittedOffset> committed) {
         List<Subscriptions.Beginning> beginnings = new ArrayList<>();
         for (var partition : partitions) {
+            var topic = subscriptions.name(partition);
             // The coordinator may know of a topic before this broker does.
-            if (subscriptions.stillExists(partition)) {
-                beginnings.add(beginning(partition, Optional.ofNullable(committed.get(partition))));
+            if (topic.isEmpty() || !subscriptions.stillExists(partition)) {
+                continue;
             }
+            // Other calls can change the member's subscription, so the stream's first request does not bound it.
+            var refusal = stream.rights().readRefusal(topic);
+            if (refusal.isPresent()) {
+                stream.fail(refusal.get());
+                return CompletableFuture.completedFuture(List.of());
+            }
+            beginnings.add(beginning(partition, Optional.ofNullable(committed.get(partition))));
         }
         var answer = new CompletableFuture<List<GroupBeginnings.Found>>();
         var _ = subscriptions

@@ -176,7 +176,8 @@ final class CallDoor implements ServerInterceptor {
         }
         var judge = new RequestJudge(rpc, admission, guard, metadata, trail);
         var watched = call.getMethodDescriptor().getType() != MethodType.UNARY;
-        var context = Context.current().withValue(CallRights.KEY, new CallRights(guard, admission.origin()));
+        var rights = new CallRights(guard, admission.origin(), judge::lastingRefusal);
+        var context = Context.current().withValue(CallRights.KEY, rights);
         return GuardedCall.begin(call, headers, next, judge, context, watched ? Optional.of(open) : Optional.empty());
     }
 }

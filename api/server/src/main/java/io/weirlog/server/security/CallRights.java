@@ -8,6 +8,7 @@ import io.weirlog.v1.Problem;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /// What the client may do whose call is being served, for services that judge by themselves: lists leave out what it
 /// may not know of, and a stream of appends answers each. Thread-safe.
@@ -26,14 +27,15 @@ public final class CallRights {
     /// With the rules that allowed it: these are another object after any change.
     private final Map<Need, Object> allowed = new ConcurrentHashMap<>();
 
-    private record Judge(RuleGuard guard, Origin origin) {}
+    private record Judge(RuleGuard guard, Origin origin, Function<Need, Optional<Problem>> lasting) {}
 
     private CallRights() {
         this.judge = Optional.empty();
     }
 
-    CallRights(RuleGuard guard, Origin origin) {
-        this.judge = Optional.of(new Judge(guard, origin));
+    /// @param lasting judges a need that a stream keeps until it ends
+    CallRights(RuleGuard guard, Origin origin, Function<Need, Optional<Problem>> lasting) {
+        this.judge = Optional.of(new Judge(guard, origin, lasting));
     }
 
     /// Of the call that this thread is serving.
@@ -55,6 +57,12 @@ public final class CallRights {
 
     public boolean seesTopic(String name) {
         return sees(ResourceType.TOPIC, name);
+    }
+
+    /// What to tell the client if its stream may not read a topic that a group assigns. If it may, the stream ends
+    /// when that right is withdrawn.
+    public Optional<Problem> readRefusal(String topic) {
+        return judge.flatMap(by -> by.lasting().apply(Need.topic(Operation.READ, topic)));
     }
 
     /// What to tell the client if it may not write there. Costs some ten nanoseconds after the first time.

@@ -43,26 +43,33 @@ final class RequestJudge {
     ///
     /// @param remembers whether [#withdrawn] is asked later
     Optional<Problem> refusal(Object request, boolean remembers) {
-        var needs = rpc.needs(request, metadata.get());
-        var rules = guard.rules();
-        // Almost all requests of a stream need what one before them did, and some needs take a look at each rule.
-        if (!areMet(needs, rules)) {
-            if (remembers) {
-                // First: a right that is withdrawn from now on is missing here or there.
-                needs.forEach(need -> met.putIfAbsent(need, UNCHECKED));
-            }
-            var refusal = missing(needs);
-            if (refusal.isPresent()) {
-                return refusal;
-            }
-            if (remembers) {
-                needs.forEach(need -> met.put(need, rules));
-            }
-        }
-        if (rpc.kind() == Rpc.Kind.CHANGING) {
+        var refusal = judge(rpc.needs(request, metadata.get()), remembers);
+        if (refusal.isEmpty() && rpc.kind() == Rpc.Kind.CHANGING) {
             change.set(Optional.of(request));
         }
-        return Optional.empty();
+        return refusal;
+    }
+
+    /// The same for a need that no request names. The stream has it from now on.
+    Optional<Problem> lastingRefusal(Need need) {
+        return judge(List.of(need), true);
+    }
+
+    private Optional<Problem> judge(List<Need> needs, boolean remembers) {
+        var rules = guard.rules();
+        // Almost all requests of a stream need what one before them did, and some needs take a look at each rule.
+        if (areMet(needs, rules)) {
+            return Optional.empty();
+        }
+        if (remembers) {
+            // First: a right that is withdrawn from now on is missing here or there.
+            needs.forEach(need -> met.putIfAbsent(need, UNCHECKED));
+        }
+        var refusal = missing(needs);
+        if (refusal.isEmpty() && remembers) {
+            needs.forEach(need -> met.put(need, rules));
+        }
+        return refusal;
     }
 
     // Rules that have not changed are the same object.

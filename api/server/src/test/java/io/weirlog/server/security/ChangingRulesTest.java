@@ -147,7 +147,7 @@ class ChangingRulesTest {
     void aNameOfNothingIsNotKept() {
         for (var rules : List.of(AccessImage.EMPTY, allowing(Operation.WRITE, ResourceType.TOPIC, "*"))) {
             var rights =
-                    new CallRights(guard(() -> rules), ann(Optional.empty()).origin());
+                    new CallRights(guard(() -> rules), ann(Optional.empty()).origin(), _ -> Optional.empty());
             var name = new WeakReference<>("x".repeat(1 << 20));
             var refusal = rights.writeRefusal(Objects.requireNonNull(name.get()), "");
             assertEquals(rules == AccessImage.EMPTY, refusal.isPresent());

@@ -14,6 +14,7 @@ import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.Assigned;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
@@ -25,11 +26,14 @@ import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.MeasureTopicsRequest;
+import io.weirlog.v1.MemberSubscription;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
@@ -42,6 +46,7 @@ import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import io.weirlog.v1.RevokeTokenRequest;
 import io.weirlog.v1.TopicMeasure;
+import io.weirlog.v1.TopicPartitions;
 import io.weirlog.v1.TopicSummary;
 import io.weirlog.wire.Problems;
 import java.net.URI;
@@ -269,6 +274,51 @@ class SecuredCallsTest {
                         .setId(io.weirlog.metadata.access.AccessToken.idOf(BrokerLogins.hash(token)))
                         .build());
         assertEquals(ErrorReason.ERROR_REASON_LOGIN_EXPIRED, end(answers));
+    }
+
+    /// `Heartbeat` changes a member's subscription, and takes only the right to describe the topics.
+    @Test
+    void aGroupGivesAStreamNoTopicThatItMayNotRead() throws Exception {
+        allow("nosy", AclOperation.ACL_OPERATION_READ, "orders");
+        allow("nosy", AclOperation.ACL_OPERATION_DESCRIBE, "secrets");
+        node.allow(SecuredNode.rule(
+                "nosy", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "own"));
+        var channel = node.as("nosy");
+        var answers = new Answers<ConsumeResponse>();
+        ConsumerServiceGrpc.newStub(channel)
+                .consume(answers)
+                .onNext(ConsumeRequest.newBuilder()
+                        .setInitial(ConsumeInitial.newBuilder()
+                                .setGroup(GroupSubscription.newBuilder()
+                                        .setGroupId("own")
+                                        .addTopics("orders")))
+                        .build());
+        var member = ((ConsumeResponse) answers.next()).getInitial().getMemberId();
+        var first = (Assigned) assignedOrEnd(answers);
+        GroupsServiceGrpc.newBlockingStub(channel)
+                .heartbeat(HeartbeatRequest.newBuilder()
+                        .setGroupId("own")
+                        .setMemberId(member)
+                        .setMemberEpoch(first.getMemberEpoch())
+                        .addOwned(TopicPartitions.newBuilder()
+                                .setTopicId(first.getPartitions(0).getTopicId())
+                                .addPartitions(0))
+                        .setSubscription(MemberSubscription.newBuilder()
+                                .addTopics("orders")
+                                .addTopics("secrets"))
+                        .build());
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, assignedOrEnd(answers));
+    }
+
+    private static Object assignedOrEnd(Answers<ConsumeResponse> answers) throws Exception {
+        var next = answers.next();
+        while (next instanceof ConsumeResponse response) {
+            if (response.hasAssigned()) {
+                return response.getAssigned();
+            }
+            next = answers.next();
+        }
+        return next;
     }
 
     /// Groups go by the id where there is one.
