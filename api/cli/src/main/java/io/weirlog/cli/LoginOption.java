@@ -60,7 +60,8 @@ final class LoginOption {
             var name = variable("WEIRLOG_USER").get();
             client.login(name, password(name));
         } else {
-            variable("WEIRLOG_TOKEN").ifPresent(client::token);
+            // A secret that was made from a file ends with a line break.
+            variable("WEIRLOG_TOKEN").map(String::strip).ifPresent(client::token);
         }
     }
 

@@ -188,6 +188,17 @@ class LoginTest {
         }
     }
 
+    /// The chart gives the same secret to the node as a file and to commands as a variable.
+    @Test
+    void aVariableMayHoldTheTokensFileAsItIs() throws Exception {
+        var builder = WeirlogClient.builder().bootstrap(node.clientAddress());
+        new LoginOption(Map.of("WEIRLOG_TOKEN", Files.readString(adminToken))).addTo(builder);
+        try (var client = builder.build()) {
+            assertTrue(client.admin().access().listUsers().stream()
+                    .anyMatch(user -> user.name().equals("ann")));
+        }
+    }
+
     /// An open stream ends when its token does, and the next one shows the new token.
     @Test
     void aProducerGoesOnWithARenewedToken() throws Exception {
