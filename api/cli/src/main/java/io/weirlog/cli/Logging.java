@@ -8,7 +8,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
-import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.weirlog.server.config.LoggingFormat;
@@ -66,7 +65,7 @@ final class Logging {
         encoder.setContext(context);
         encoder.setPattern("%msg%n");
         encoder.start();
-        var appender = new RollingFileAppender<ILoggingEvent>();
+        var appender = new TrailAppender();
         appender.setContext(context);
         appender.setName("TRAIL");
         appender.setFile(file.toString());
