@@ -7,7 +7,9 @@ import com.google.gson.JsonPrimitive;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.server.request.ServerProblems;
+import io.weirlog.v1.AclRule;
 import java.util.List;
 
 /// What a request for a change says, for the trail. Fields of bytes are left out: ids that mean nothing to people, and
@@ -34,9 +36,13 @@ final class RequestSummary {
 
     private static JsonElement list(List<?> values, int depth) {
         var list = new JsonArray();
-        values.stream().limit(ELEMENTS_MAX).forEach(value -> list.add(element(value, depth)));
-        if (values.size() > ELEMENTS_MAX) {
-            list.add("and " + (values.size() - ELEMENTS_MAX) + " more");
+        // Each rule is recorded: otherwise a grant could hide behind harmless ones.
+        int max = !values.isEmpty() && values.getFirst() instanceof AclRule
+                ? MetadataLimits.RULES_PER_COMMAND_MAX
+                : ELEMENTS_MAX;
+        values.stream().limit(max).forEach(value -> list.add(element(value, depth)));
+        if (values.size() > max) {
+            list.add("and " + (values.size() - max) + " more");
         }
         return list;
     }
