@@ -34,7 +34,18 @@ final class IssuerKeys {
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
+    private static final int ANSWER_CHARS_MAX = 512 * 1024;
+
     private IssuerKeys() {}
+
+    /// The cause of a resolver's failure if the key set cannot be had. The token may be good.
+    static final class UnavailableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnavailableException(String from) {
+            super("the keys in " + from + " are not available");
+        }
+    }
 
     /// @param from a file's path or an https URL
     static VerificationKeyResolver of(String from) {
@@ -45,6 +56,7 @@ final class IssuerKeys {
         get.setConnectTimeout((int) ANSWER_MAX.toMillis());
         get.setReadTimeout((int) ANSWER_MAX.toMillis());
         get.setRetries(1);
+        get.setResponseBodySizeLimit(ANSWER_CHARS_MAX);
         return at(from, get, ASKED_EVERY);
     }
 
@@ -58,8 +70,7 @@ final class IssuerKeys {
     }
 
     /// Leaves an issuer alone for a while that has not answered: every token that comes would ask it again, and wait
-    /// for
-    /// it. Used under the lock of [HttpsJwks].
+    /// for it. Used under the lock of [HttpsJwks].
     private static final class PatientGet implements SimpleGet {
         private final SimpleGet get;
         private final Duration pause;
@@ -75,15 +86,17 @@ final class IssuerKeys {
             if (failedNanos
                     .filter(failed -> System.nanoTime() - failed < pause.toNanos())
                     .isPresent()) {
-                throw new IOException(location + " gave no answer a moment ago");
+                throw new UnavailableException(location);
             }
             try {
                 var answer = get.get(location);
+                var _ = new JsonWebKeySet(answer.getBody()); // A proxy's page of apology is no answer either.
                 failedNanos = Optional.empty();
                 return answer;
-            } catch (IOException e) {
+            } catch (IOException | JoseException | RuntimeException e) {
                 failedNanos = Optional.of(System.nanoTime());
-                throw e;
+                LOG.warn("cannot get the issuer's keys from {} (auth.oidc.keys): {}", location, e.toString());
+                throw new UnavailableException(location);
             }
         }
     }
@@ -115,12 +128,12 @@ final class IssuerKeys {
                 }
                 return keys;
             } catch (IOException | JoseException e) {
-                if (read.isEmpty()) {
-                    throw new UnresolvableKeyException("cannot read the issuer's keys in " + file, e);
-                }
                 warnings.take(System.nanoTime())
-                        .ifPresent(
-                                _ -> LOG.warn("the issuer's keys in {} cannot be read: the former ones stay", file, e));
+                        .ifPresent(_ -> LOG.warn(
+                                "cannot read the issuer's keys in {} (auth.oidc.keys): {}", file, e.toString()));
+                if (read.isEmpty()) {
+                    throw new UnresolvableKeyException("no keys yet", new UnavailableException(file.toString()));
+                }
                 return keys;
             }
         }

@@ -3,19 +3,23 @@ package io.weirlog.server.security;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.security.Logins.Login;
+import java.security.Key;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.NumericDate;
 import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.VerificationKeyResolver;
+import org.jose4j.lang.JoseException;
 
 /// Tokens of an OpenID provider (JWT, RFC 7519), signed with a private key of its own. One that was verified is
 /// remembered for a moment: it comes with each call.
@@ -23,6 +27,8 @@ final class JwtLogins {
     private static final int USER_CHARS_MAX = 1_000;
     private static final int REMEMBERED_MAX = 10_000;
     private static final Duration REMEMBERED_FOR = Duration.ofMinutes(1);
+    private static final String INVALID = "the token is not valid: ";
+    private static final String UNTRUSTED = "nobody whom this cluster trusts has signed it";
     private static final Map<Integer, String> MISTAKES = Map.of(
             ErrorCodes.EXPIRED, "it has expired",
             ErrorCodes.EXPIRATION_MISSING, "it does not say when it expires",
@@ -36,6 +42,7 @@ final class JwtLogins {
     private final VerificationKeyResolver keys;
     private final Clock clock;
     private final Recent<String, Verified> verified = new Recent<>(REMEMBERED_MAX);
+    private final LoginWork work = new LoginWork("signed token");
 
     private record Verified(Login login, Instant at) {}
 
@@ -62,20 +69,36 @@ final class JwtLogins {
         if (remembered.isPresent()) {
             return remembered.get();
         }
+        // Not in its turn: tokens with known keys do not wait for the issuer.
+        var key = key(token);
         var now = clock.instant();
-        var login = verify(token, now);
+        var login = work.run(() -> verify(token, key, now));
         verified.put(hash, new Verified(login, now));
         return login;
     }
 
-    private Login verify(String token, Instant now) throws LoginRefused {
+    private Key key(String token) throws LoginRefused {
+        try {
+            var signature = new JsonWebSignature();
+            signature.setCompactSerialization(token);
+            return keys.resolveKey(signature, List.of());
+        } catch (JoseException | RuntimeException e) { // The library fails so on a header of the wrong type.
+            throw e.getCause() instanceof IssuerKeys.UnavailableException
+                    ? new LoginRefused(
+                            LoginRefused.Cause.OVERLOADED,
+                            "the broker cannot get the issuer's keys (auth.oidc.keys): try again, or see its log")
+                    : new LoginRefused(INVALID + UNTRUSTED);
+        }
+    }
+
+    private Login verify(String token, Key key, Instant now) throws LoginRefused {
         var consumer = new JwtConsumerBuilder()
                 .setRequireExpirationTime()
                 .setEvaluationTime(NumericDate.fromMilliseconds(now.toEpochMilli()))
                 .setAllowedClockSkewInSeconds((int) config.clockSkew().toSeconds())
                 .setExpectedIssuer(true, config.issuer())
                 .setExpectedAudience(true, config.audience())
-                .setVerificationKeyResolver(keys)
+                .setVerificationKey(key)
                 // A shared secret would let everybody who checks tokens make them.
                 .setJwsAlgorithmConstraints(
                         ConstraintType.PERMIT,
@@ -102,12 +125,12 @@ final class JwtLogins {
             var expires = Instant.ofEpochSecond(claims.getExpirationTime().getValue());
             return new Login(new Principal.User(user), Optional.of(expires.plus(config.clockSkew())));
         } catch (InvalidJwtException e) {
-            throw new LoginRefused("the token is not valid: "
+            throw new LoginRefused(INVALID
                     + MISTAKES.entrySet().stream()
                             .filter(mistake -> e.hasErrorCode(mistake.getKey()))
                             .map(Map.Entry::getValue)
                             .findFirst()
-                            .orElse("nobody whom this cluster trusts has signed it"));
+                            .orElse(UNTRUSTED));
         } catch (MalformedClaimException e) {
             throw new LoginRefused("the token names no user in '" + config.userClaim() + "'");
         }

@@ -9,7 +9,7 @@ public final class LoginRefused extends Exception {
     public enum Cause {
         /// What it showed proves nothing.
         CREDENTIALS,
-        /// Too many log in at the same time: it may try again.
+        /// Too many log in at the same time, or the issuer's keys are missing: it may try again.
         OVERLOADED
     }
 

@@ -8,21 +8,16 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /// Checks passwords that came in plain text. That takes some ten milliseconds of a processor each time, so that few are
 /// checked at a time, and one that was right is remembered: clients may send it with every call.
 final class PlainPasswords {
     private static final int REMEMBERED_MAX = 10_000;
-    private static final int WAITING_MAX = 200;
-    private static final long WAIT_SECONDS_MAX = 5;
 
     private final KnownPasswords passwords;
     private final Recent<String, Proof> proofs = new Recent<>(REMEMBERED_MAX);
     private final byte[] secret = new byte[32];
-    private final Semaphore working =
-            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+    private final LoginWork work = new LoginWork("password");
 
     /// That a password was right: its hash under this process' secret, for as long as the user has the credential.
     private record Proof(ScramCredential credential, SecretBytes hash) {}
@@ -49,29 +44,13 @@ final class PlainPasswords {
         }
         var keys = new ScramKeys(passwords.mechanism(user));
         var known = passwords.find(user, keys.mechanism());
-        var stored = work(keys, known.credential(), password);
+        var salt = known.credential().salt().toByteArray();
+        var stored = work.run(() -> keys.storedKey(password, salt, known.credential().iterations()));
         if (!known.credential().storedKey().isEqualTo(stored) || !known.real()) {
             throw BrokerLogins.wrongPassword();
         }
         proofs.put(user, new Proof(known.credential(), SecretBytes.of(quickHash(keys, password))));
         return login(user);
-    }
-
-    private byte[] work(ScramKeys keys, ScramCredential credential, char[] password) throws LoginRefused {
-        try {
-            if (working.getQueueLength() >= WAITING_MAX || !working.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw new LoginRefused(
-                        LoginRefused.Cause.OVERLOADED, "too many log in by password at the moment: try again");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new LoginRefused(LoginRefused.Cause.OVERLOADED, "the node stops");
-        }
-        try {
-            return keys.storedKey(password, credential.salt().toByteArray(), credential.iterations());
-        } finally {
-            working.release();
-        }
     }
 
     private byte[] quickHash(ScramKeys keys, char[] password) {

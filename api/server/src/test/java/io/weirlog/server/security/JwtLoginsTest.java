@@ -124,6 +124,7 @@ class JwtLoginsTest {
         refused("names no user", signed(claims -> claims.setClaim("preferred_username", 7)));
         refused("names no user", signed(claims -> claims.setClaim("preferred_username", "a\nb")));
         refused("nobody whom", "a.b.c");
+        refused("nobody whom", "eyJhbGciOjF9.e30.AAAA"); // {"alg":1}
         refused("nobody whom", signed(_ -> {}).replaceFirst("\\.[^.]*$", ".AAAA"));
     }
 
@@ -192,6 +193,36 @@ class JwtLoginsTest {
             assertFalse(isTaken(keys, signed(_ -> {})));
         }
         assertEquals(1, asked.get());
+    }
+
+    private static LoginRefused.Cause refusal(VerificationKeyResolver keys, String token) {
+        var config = new NodeConfig.Oidc("https://issuer", "weirlog", "", "preferred_username", Duration.ofSeconds(30));
+        var fresh = new JwtLogins(config, keys, Clock.fixed(NOW, ZoneOffset.UTC));
+        return assertThrows(LoginRefused.class, () -> fresh.check(token, token)).why();
+    }
+
+    /// A producer gives up its records when its token is called wrong.
+    @Test
+    void withoutTheKeysAClientIsToldToTryAgain() throws Exception {
+        var token = signed(_ -> {});
+        var missing = IssuerKeys.of(folder.resolve("missing").toString());
+        assertEquals(LoginRefused.Cause.OVERLOADED, refusal(missing, token));
+
+        var asked = new AtomicInteger();
+        var apology = IssuerKeys.at(
+                "https://issuer/keys",
+                _ -> {
+                    asked.incrementAndGet();
+                    return new Response(200, "OK", Map.of(), "<html>back soon</html>");
+                },
+                Duration.ofMinutes(1));
+        for (int i = 0; i < 5; i++) {
+            assertEquals(LoginRefused.Cause.OVERLOADED, refusal(apology, token));
+        }
+        assertEquals(1, asked.get());
+
+        var others = IssuerKeys.at("https://issuer/keys", _ -> published(newKey("other")), Duration.ofMinutes(1));
+        assertEquals(LoginRefused.Cause.CREDENTIALS, refusal(others, token));
     }
 
     @Test
