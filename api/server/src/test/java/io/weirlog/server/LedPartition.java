@@ -36,9 +36,11 @@ import io.weirlog.server.node.Parts;
 import io.weirlog.server.produce.BatchAppends;
 import io.weirlog.server.produce.OpenTransactions;
 import io.weirlog.server.produce.ProducerApi;
+import io.weirlog.server.produce.RefusedAppends;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestWatch;
 import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.security.Guard;
 import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,12 +110,17 @@ public final class LedPartition implements AutoCloseable {
 
     /// As above.
     public BatchAppends appends(RequestMemory memory, long freeBytes, OpenTransactions transactions) {
+        return appends(memory, freeBytes, transactions, Guard.OPEN);
+    }
+
+    /// As above.
+    public BatchAppends appends(RequestMemory memory, long freeBytes, OpenTransactions transactions, Guard guard) {
         var registry = new SimpleMeterRegistry();
         var limits = NodeConfig.embedded(folder).limits();
         var disk = parts.opened(new DiskReserve(List.of(folder), 100, registry, _ -> freeBytes));
         var watch = parts.opened(new RequestWatch(SELF, limits, registry));
-        return new BatchAppends(
-                feed, settings, partitions, new ProducerApi.Surroundings(memory, disk, watch), transactions);
+        var surroundings = new ProducerApi.Surroundings(memory, disk, watch, new RefusedAppends(), guard);
+        return new BatchAppends(feed, settings, partitions, surroundings, transactions);
     }
 
     /// Appends one record.

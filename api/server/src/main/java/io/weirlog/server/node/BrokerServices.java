@@ -43,6 +43,7 @@ import io.weirlog.server.internal.TopicOpenings;
 import io.weirlog.server.produce.BatchAppends;
 import io.weirlog.server.produce.ProducerApi;
 import io.weirlog.server.produce.ProducerIds;
+import io.weirlog.server.produce.RefusedAppends;
 import io.weirlog.server.quota.Quotas;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.Arrivals;
@@ -119,7 +120,8 @@ final class BrokerServices implements AutoCloseable {
         this.broker = broker;
         this.settings = settings;
         this.executor = surroundings.executor();
-        this.producerIds = new ProducerIds(config.nodeId(), metadata.requests());
+        this.producerIds = new ProducerIds(
+                config.nodeId(), metadata.requests(), surroundings.access().guard().isOn());
         this.openStreams = parts.opened(new OpenStreams());
         try {
             this.grpc = listen(surroundings.registry(), surroundings.access(), surroundings.kafka());
@@ -137,7 +139,8 @@ final class BrokerServices implements AutoCloseable {
         var watch = parts.opened(new RequestWatch(config.nodeId(), config.limits(), registry));
         var memory = new RequestMemory(config.limits());
         var unread = RequestMemory.ofTheTransport(config.limits());
-        var surroundings = new ProducerApi.Surroundings(memory, storage.reserve(), watch);
+        var surroundings =
+                new ProducerApi.Surroundings(memory, storage.reserve(), watch, new RefusedAppends(), access.guard());
         var relay = parts.opened(new Relay(
                 identity,
                 metadata.tls(),

@@ -117,7 +117,7 @@ final class Appender {
     }
 
     private Prepared prepare(AppendOrder order) {
-        var mistake = order.mistake(topics.image().featureLevel());
+        var mistake = order.mistake(topics.image().featureLevel()).or(() -> foreignProducer(order));
         if (mistake.isPresent()) {
             return new Prepared.Refused(mistake.get());
         }
@@ -129,6 +129,14 @@ final class Appender {
                         .orElseGet(() ->
                                 encodeInMemory(order, topic, order.records().orElseThrow()));
         };
+    }
+
+    private Optional<Problem> foreignProducer(AppendOrder order) {
+        if (order.batch().isPresent()) {
+            return appends.foreignProducer(peer.get(), order.batch().get(), order.isTransactional());
+        }
+        return order.producer()
+                .flatMap(given -> appends.foreignProducer(peer.get(), given.getProducerId(), order.isTransactional()));
     }
 
     private Prepared admit(AppendOrder order, TopicImage topic, ReceivedPayload batch) {

@@ -4,6 +4,7 @@ import io.weirlog.log.BatchVerdict;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.TopicImage;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.Partitions;
 import io.weirlog.replication.ReplicationClock;
@@ -12,6 +13,10 @@ import io.weirlog.server.TopicSettings;
 import io.weirlog.server.produce.BatchChecks.Shortage;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
+import io.weirlog.server.security.Guard;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.ReceivedPayload;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -29,6 +34,7 @@ public final class BatchAppends {
     private final BatchChecks checks;
     private final LocalAppends local;
     private final RefusedAppends refused;
+    private final Guard guard;
 
     /// @param transactions asked before a batch begins a transaction in its partition
     public BatchAppends(
@@ -43,6 +49,7 @@ public final class BatchAppends {
         this.checks = new BatchChecks(memory);
         this.local = new LocalAppends(metadata, partitions, surroundings, transactions);
         this.refused = surroundings.refused();
+        this.guard = surroundings.guard();
     }
 
     /// Appends one batch to a partition that this broker leads.
@@ -54,6 +61,14 @@ public final class BatchAppends {
     ///
     /// @param outcomes told exactly once, on any thread, possibly before this returns: it must not block
     public void append(BatchAppend append, Consumer<BatchOutcome> outcomes) {
+        var foreign = foreignProducer(
+                append.peer(), append.batch(), append.transactionalId().isPresent());
+        if (foreign.isPresent()) {
+            append.batch().close();
+            outcomes.accept(new BatchOutcome.Refused(new BatchRefusal.InvalidBatch(new BatchVerdict.Invalid(
+                    BatchVerdict.Reason.WRONG_PRODUCER, foreign.get().getMessage(), List.of()))));
+            return;
+        }
         memory.take(append.peer(), append.batch().length());
         switch (checkOrRelease(append, Shortage.EXCEED)) {
             case Admission.Refused(var refusal) -> outcomes.accept(new BatchOutcome.Refused(refusal));
@@ -63,6 +78,18 @@ public final class BatchAppends {
                     outcomes.accept(outcome);
                 });
         }
+    }
+
+    /// The refusal of a batch whose producer id has another owner. A batch without a header is refused later.
+    Optional<Problem> foreignProducer(Optional<ClientIdentity> peer, ReceivedPayload batch, boolean inTransaction) {
+        return guard.isOn() && batch.length() >= BatchFormat.HEADER_BYTES
+                ? foreignProducer(peer, RecordBatch.of(batch.buffer()).producerId(), inTransaction)
+                : Optional.empty();
+    }
+
+    /// @param peer empty if another broker has judged the append
+    Optional<Problem> foreignProducer(Optional<ClientIdentity> peer, long producerId, boolean inTransaction) {
+        return peer.flatMap(client -> guard.producerRefusal(client, producerId, inTransaction));
     }
 
     /// Whether a batch may go to its partition's leader.

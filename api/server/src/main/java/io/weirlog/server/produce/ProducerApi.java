@@ -15,6 +15,7 @@ import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestWatch;
 import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.security.Guard;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.AppendResult;
@@ -42,9 +43,11 @@ public final class ProducerApi implements AutoCloseable {
     /// What the appends of all clients share.
     ///
     /// @param refused notes what is turned away
-    public record Surroundings(RequestMemory memory, DiskReserve disk, RequestWatch watch, RefusedAppends refused) {
+    /// @param guard judges the producer ids of batches
+    public record Surroundings(
+            RequestMemory memory, DiskReserve disk, RequestWatch watch, RefusedAppends refused, Guard guard) {
         public Surroundings(RequestMemory memory, DiskReserve disk, RequestWatch watch) {
-            this(memory, disk, watch, new RefusedAppends());
+            this(memory, disk, watch, new RefusedAppends(), Guard.OPEN);
         }
     }
 

@@ -7,6 +7,8 @@ import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.core.MetadataCommand;
 import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.RequestId;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.security.ProducerOwners;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,6 +31,7 @@ public final class ProducerIds {
 
     private final BrokerId self;
     private final MetadataClient metadata;
+    private final boolean owned;
     private final Deque<CompletableFuture<Long>> waiters = new ArrayDeque<>();
     private final Deque<Block> blocks = new ArrayDeque<>();
     private boolean asking;
@@ -47,6 +50,12 @@ public final class ProducerIds {
     }
 
     public ProducerIds(BrokerId self, MetadataClient metadata) {
+        this(self, metadata, false);
+    }
+
+    /// @param owned whether ids carry the mark of their owner: unless `auth.mode` is off
+    public ProducerIds(BrokerId self, MetadataClient metadata, boolean owned) {
+        this.owned = owned;
         this.self = self;
         this.metadata = metadata;
     }
@@ -64,7 +73,18 @@ public final class ProducerIds {
         ask();
     }
 
-    /// An id; fails with [NoneLeftException] if the metadata give no more within their deadline, or too many wait.
+    /// As [#next()]. Only this client's user may write with the id.
+    public CompletableFuture<Long> nextFor(ClientIdentity client) {
+        return owned ? next().thenApply(number -> ProducerOwners.ofClient(number, client)) : next();
+    }
+
+    /// As [#next()]. Only transactions may write with the id.
+    public CompletableFuture<Long> nextForTransactions() {
+        return owned ? next().thenApply(ProducerOwners::ofTransactions) : next();
+    }
+
+    /// An id without an owner. Fails with [NoneLeftException] if the metadata give no more within their deadline, or
+    /// too many wait.
     public CompletableFuture<Long> next() {
         var result = new CompletableFuture<Long>();
         var asks = false;

@@ -3,12 +3,14 @@ package io.weirlog.server.produce;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.InitProducerRequest;
 import io.weirlog.v1.InitProducerResponse;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Answers producers that ask who they are.
@@ -29,11 +31,12 @@ final class ProducerInits {
         } else if (request.hasProducerId() && request.getProducerEpoch() < Short.MAX_VALUE) {
             answer(responses, request.getProducerId(), request.getProducerEpoch() + 1);
         } else {
-            var _ = ids.next().whenComplete((id, failure) -> {
+            var _ = ids.nextFor(Origin.current().client()).whenComplete((id, failure) -> {
                 if (failure == null) {
                     answer(responses, id, 0);
                 } else {
-                    responses.onError(Problems.toStatus(noIds(String.valueOf(failure.getMessage()))));
+                    var cause = Objects.requireNonNullElse(failure.getCause(), failure);
+                    responses.onError(Problems.toStatus(noIds(String.valueOf(cause.getMessage()))));
                 }
             });
         }

@@ -3,6 +3,8 @@ package io.weirlog.server.security;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.v1.Problem;
+import java.util.Optional;
 
 /// Whether a client may do something. Cheap enough to be asked for each batch. Thread-safe.
 ///
@@ -58,6 +60,11 @@ public interface Guard {
     /// one
     /// of several rights is enough.
     boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name);
+
+    /// What to tell a client whose batch has a producer id of another owner ([ProducerOwners]). Records the refusal.
+    default Optional<Problem> producerRefusal(ClientIdentity client, long producerId, boolean inTransaction) {
+        return Optional.empty();
+    }
 
     /// Records a login that was refused, for ports whose clients log in by an exchange.
     default void refused(ClientIdentity client, LoginRefused why) {}

@@ -18,6 +18,9 @@ sealed interface Need {
     /// One of two; the first is the one that is told to those who have none.
     record Either(Need first, Need second) implements Need {}
 
+    /// To own the producer id of a batch.
+    record ProducerId(long id, boolean inTransaction) implements Need {}
+
     /// To be somebody: to have logged in, or to have any right without it.
     record Identity() implements Need {}
 

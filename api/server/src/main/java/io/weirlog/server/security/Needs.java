@@ -24,6 +24,7 @@ final class Needs {
             case Need.Every(var operation, var type, var prefix) ->
                 operation + " " + new ResourcePattern(type, ServerProblems.shortened(prefix), true);
             case Need.Either(var first, var _) -> describe(first);
+            case Need.ProducerId(var id, var _) -> "use producer id " + id;
             case Need.Identity() -> "log in";
         };
     }
@@ -53,6 +54,14 @@ final class Needs {
                                 "resource_type", type.name(),
                                 "resource", ServerProblems.shortened(name)))
                 : Problems.problem(Status.Code.PERMISSION_DENIED, ErrorReason.ERROR_REASON_NOT_ALLOWED, message);
+    }
+
+    /// No rule could allow it, so the message names none.
+    static Problem foreignProducer(long producerId) {
+        return Problems.problem(
+                Status.Code.PERMISSION_DENIED,
+                ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                "producer id " + producerId + " belongs to another user or to a transactional id: ask for a new one");
     }
 
     static Problem problem(LoginRefused refused) {

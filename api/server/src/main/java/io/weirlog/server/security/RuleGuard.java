@@ -9,6 +9,7 @@ import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.v1.Problem;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -81,6 +82,14 @@ final class RuleGuard implements Guard {
         return mode == AuthMode.OBSERVE || isPermitted(access.get(), client, operation, type, name);
     }
 
+    @Override
+    public Optional<Problem> producerRefusal(ClientIdentity client, long producerId, boolean inTransaction) {
+        var need = new Need.ProducerId(producerId, inTransaction);
+        return permits(access.get(), client, need) || observes(client, need)
+                ? Optional.empty()
+                : Optional.of(Needs.foreignProducer(producerId));
+    }
+
     boolean allows(ClientIdentity client, Need need) {
         return missing(client, List.of(need)).isEmpty();
     }
@@ -123,6 +132,8 @@ final class RuleGuard implements Guard {
             case Need.Every(var operation, var type, var prefix) ->
                 isSuper(client) || rules(image, client).permitEvery(operation, type, prefix);
             case Need.Either(var first, var second) -> permits(image, client, first) || permits(image, client, second);
+            case Need.ProducerId(var id, var inTransaction) ->
+                ProducerOwners.mayUse(client, id, inTransaction) || isSuper(client);
             case Need.Identity() ->
                 !(client.principal() instanceof Principal.Anonymous)
                         || rules(image, client).rules().stream().anyMatch(AccessRule::allow);

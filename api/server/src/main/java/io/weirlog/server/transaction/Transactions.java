@@ -57,7 +57,7 @@ public final class Transactions implements AutoCloseable {
                 topics.self(),
                 new TransactionKind(
                         TransactionConfig.DEFAULT,
-                        producerIds::next,
+                        producerIds::nextForTransactions,
                         new MarkerWriter(new RelayedMarkers(topics, markers, relay), executor, timers)),
                 new Coordinators.Surroundings(
                         CoordinatorPartitions.of(partitions),

@@ -14,6 +14,7 @@ import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeInitial;
@@ -29,6 +30,7 @@ import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.HeartbeatRequest;
+import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
@@ -41,13 +43,17 @@ import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
+import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import io.weirlog.v1.RevokeTokenRequest;
 import io.weirlog.v1.TopicMeasure;
 import io.weirlog.v1.TopicPartitions;
+import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.TopicSummary;
+import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.v1.WriteRequest;
 import io.weirlog.wire.Problems;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -319,6 +325,44 @@ class SecuredCallsTest {
             next = answers.next();
         }
         return next;
+    }
+
+    /// Outside a transaction nobody checks the right to the transactional id.
+    @Test
+    void theProducerOfATransactionalIdWritesInTransactionsOnly() {
+        allow("shop", AclOperation.ACL_OPERATION_WRITE, "orders");
+        allow("rival", AclOperation.ACL_OPERATION_WRITE, "orders");
+        node.allow(SecuredNode.rule(
+                "shop", AclOperation.ACL_OPERATION_WRITE, AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID, "till"));
+        var shop = node.as("shop");
+        var rival = ProducerServiceGrpc.newBlockingStub(node.as("rival"));
+        var producer = TransactionServiceGrpc.newBlockingStub(shop)
+                .initTransactions(InitTransactionsRequest.newBuilder()
+                        .setTransactionalId("till")
+                        .build());
+        var sequence = ProducerSequence.newBuilder().setProducerId(producer.getProducerId());
+        var records = append(0, "orders").getAppend().getRecords();
+        var append = AppendRequest.newBuilder().setTopic("orders").setPartition(0).setRecords(records);
+
+        var fencing = append.setProducer(sequence.setProducerEpoch(100)).build();
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, reason(() -> rival.append(fencing)));
+        var own = append.setProducer(sequence.setProducerEpoch(producer.getProducerEpoch()))
+                .setTransactionalId("till")
+                .build();
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, reason(() -> rival.append(own)));
+        assertTrue(ProducerServiceGrpc.newBlockingStub(shop)
+                .append(own)
+                .getResults(0)
+                .hasAppended());
+
+        var written = TransactionServiceGrpc.newBlockingStub(shop)
+                .write(WriteRequest.newBuilder()
+                        .setRequestId(ByteString.copyFromUtf8("0123456789abcdef"))
+                        .addRecords(TopicRecords.newBuilder()
+                                .setTopic("orders")
+                                .addAllRecords(records.getRecordsList()))
+                        .build());
+        assertEquals(1, written.getRecordsCount());
     }
 
     /// Groups go by the id where there is one.

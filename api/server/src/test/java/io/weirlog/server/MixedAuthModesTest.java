@@ -1,0 +1,234 @@
+package io.weirlog.server;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Duration;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AclRule;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AlterRulesRequest;
+import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.ConsumeInitial;
+import io.weirlog.v1.ConsumeRequest;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CreateTokenRequest;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.Credit;
+import io.weirlog.v1.DeleteUserRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ExplicitPartition;
+import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.InitProducerRequest;
+import io.weirlog.v1.ListTopicsRequest;
+import io.weirlog.v1.ProducerSequence;
+import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A cluster in the middle of a rolling change of `auth.mode`. Each node leads a partition and relays to the others.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class MixedAuthModesTest {
+    private static final int OFF = 1;
+    private static final int OBSERVE = 2;
+    private static final int ON = 3;
+    private static final List<Integer> NODES = List.of(OFF, OBSERVE, ON);
+    private static final int PARTITIONS = 3;
+
+    private TestCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        cluster = new TestCluster(folder, 3, 1)
+                .with(OBSERVE, ConfigKeys.AUTH_MODE, "observe")
+                .with(ON, ConfigKeys.AUTH_MODE, "on");
+        cluster.start(OFF, OBSERVE, ON);
+        var _ = cluster.node(OFF)
+                .admin()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName("orders")
+                        .setPartitions(PARTITIONS)
+                        .setReplicationFactor(1)
+                        .build());
+        for (var user : List.of("ann", "bob", "eva")) {
+            add(user);
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private AccessServiceGrpc.AccessServiceBlockingStub access() {
+        return AccessServiceGrpc.newBlockingStub(cluster.node(OFF).channel);
+    }
+
+    private static AclRule rule(String user, AclResourceType type, String name) {
+        return AclRule.newBuilder()
+                .setPrincipal(user)
+                .setOperation(AclOperation.ACL_OPERATION_ALL)
+                .setResourceType(type)
+                .setResource(name)
+                .build();
+    }
+
+    /// The token comes last: a node that knows it knows the rules.
+    private void add(String user) throws Exception {
+        var _ = access().alterRules(AlterRulesRequest.newBuilder()
+                .addAdd(rule(user, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"))
+                .build());
+        var hash = MessageDigest.getInstance("SHA-256").digest(("wlt_" + user).getBytes(StandardCharsets.UTF_8));
+        var _ = access().createToken(CreateTokenRequest.newBuilder()
+                .setUser(user)
+                .setSha256(ByteString.copyFrom(hash))
+                .setLifetime(Duration.newBuilder().setSeconds(3600))
+                .build());
+        await(() -> isServed(() -> AdminServiceGrpc.newBlockingStub(as(user, ON))
+                .listTopics(ListTopicsRequest.getDefaultInstance())));
+    }
+
+    private static boolean isServed(Runnable call) {
+        try {
+            call.run();
+            return true;
+        } catch (StatusRuntimeException e) {
+            return false;
+        }
+    }
+
+    private Channel as(String user, int node) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer wlt_" + user);
+        return ClientInterceptors.intercept(
+                cluster.node(node).channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private ProducerServiceGrpc.ProducerServiceBlockingStub producer(String user, int node) {
+        return ProducerServiceGrpc.newBlockingStub(as(user, node));
+    }
+
+    private long producerId(String user, int node) {
+        return producer(user, node)
+                .initProducer(InitProducerRequest.getDefaultInstance())
+                .getProducerId();
+    }
+
+    private static AppendRequest append(int partition, long producerId, int epoch, int sequence) {
+        return AppendRequest.newBuilder()
+                .setTopic("orders")
+                .setPartition(partition)
+                .setProducer(ProducerSequence.newBuilder()
+                        .setProducerId(producerId)
+                        .setProducerEpoch(epoch)
+                        .setBaseSequence(sequence))
+                .setRecords(TestNode.records("x"))
+                .build();
+    }
+
+    private static void assertNotAllowed(Executable call) {
+        assertEquals(
+                ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
+                        .getReason());
+    }
+
+    @Test
+    void aProducerKeepsItsIdAtNodesOfAnyMode() {
+        for (int origin : NODES) {
+            long id = producerId("ann", origin);
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                for (int node : NODES) {
+                    var _ = producer("ann", node).append(append(partition, id, 0, NODES.indexOf(node)));
+                }
+            }
+        }
+    }
+
+    @Test
+    void nobodyFencesAnotherUsersProducer() {
+        long id = producerId("ann", ON);
+        var batch = new RecordBatchBuilder(Compression.NONE, 256);
+        batch.producer(id, (short) 1, 0);
+        batch.append(1_000, null, new byte[1], List.of());
+        var encoded = AppendRequest.newBuilder()
+                .setTopic("orders")
+                .setPartition(0)
+                .setBatch(ByteString.copyFrom(batch.build()))
+                .build();
+        assertNotAllowed(() -> producer("bob", ON).append(encoded));
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            var fencing = append(partition, id, 1, 0);
+            assertNotAllowed(() -> producer("bob", ON).append(fencing));
+            var _ = producer("ann", ON).append(append(partition, id, 0, 0));
+        }
+        var _ = producer("bob", OBSERVE).append(encoded);
+    }
+
+    @Test
+    void aRelayedStreamEndsWithItsUser() throws Exception {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            var _ = cluster.node(OFF).append("orders", partition, "x");
+        }
+        Set<Integer> read = ConcurrentHashMap.newKeySet();
+        var end = new CompletableFuture<ErrorReason>();
+        ConsumerServiceGrpc.newStub(as("eva", ON))
+                .consume(new StreamObserver<>() {
+                    @Override
+                    public void onNext(ConsumeResponse response) {
+                        if (response.hasBatch()) {
+                            read.add(response.getBatch().getAssignment());
+                        }
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        end.complete(Problems.fromThrowable(failure).getReason());
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                })
+                .onNext(ConsumeRequest.newBuilder()
+                        .setInitial(ConsumeInitial.newBuilder()
+                                .setCredit(Credit.newBuilder().setRecords(1_000).setBytes(1 << 20))
+                                .setPartitions(ExplicitPartitions.newBuilder()
+                                        .addPartitions(
+                                                ExplicitPartition.newBuilder().setTopic("orders"))))
+                        .build());
+        await(() -> read.size() == PARTITIONS);
+        assertFalse(end.isDone());
+        var _ = access().deleteUser(DeleteUserRequest.newBuilder().setName("eva").build());
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_EXPIRED, end.get(20, TimeUnit.SECONDS));
+    }
+}

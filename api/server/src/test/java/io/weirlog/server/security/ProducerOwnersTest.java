@@ -1,0 +1,91 @@
+package io.weirlog.server.security;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.Acks;
+import io.weirlog.server.LedPartition;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.produce.BatchAppend;
+import io.weirlog.server.produce.BatchAppends;
+import io.weirlog.server.produce.BatchOutcome;
+import io.weirlog.server.produce.OpenTransactions;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.wire.ReceivedPayload;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProducerOwnersTest {
+    private static final ClientIdentity NOBODY = ClientIdentity.at("", Optional.empty());
+    private static final ClientIdentity ANN = NOBODY.provedToBe("ann");
+
+    /// Producers keep their ids while the brokers are upgraded.
+    @Test
+    void theFormStaysTheSame() {
+        assertEquals(0x0011_79e2_0000_0007L, ProducerOwners.ofClient(7, ANN));
+        assertEquals(0x0010_0000_0000_0007L, ProducerOwners.ofTransactions(7));
+    }
+
+    @Test
+    void onlyTheOwnerUsesAnId() {
+        long id = ProducerOwners.ofClient(7, ANN);
+        assertTrue(ProducerOwners.mayUse(ANN, id, false));
+        assertFalse(ProducerOwners.mayUse(NOBODY.provedToBe("bob"), id, true));
+        assertFalse(ProducerOwners.mayUse(NOBODY, id, false));
+    }
+
+    /// Kafka's port appends this way.
+    @Test
+    void anEncodedBatchOfAnotherOwnerIsRefused(@TempDir Path folder) throws Exception {
+        var refusals = new Refusals(new SimpleMeterRegistry(), new Trail(Clock.systemUTC()));
+        var guard = new RuleGuard(AuthMode.ON, new FixedRights(Set.of()), () -> AccessImage.EMPTY, refusals);
+        var memory = new RequestMemory(10_000, 5_000);
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF))) {
+            var appends = led.appends(memory, 1L << 40, OpenTransactions.NONE, guard);
+            assertInstanceOf(BatchOutcome.Refused.class, appendAsAnnsProducer(appends, NOBODY.provedToBe("bob")));
+            assertEquals(0, memory.bytesInUse());
+            assertInstanceOf(BatchOutcome.Decided.class, appendAsAnnsProducer(appends, ANN));
+        }
+    }
+
+    private static BatchOutcome appendAsAnnsProducer(BatchAppends appends, ClientIdentity client) throws Exception {
+        var batch = new RecordBatchBuilder(Compression.NONE, 128);
+        batch.producer(ProducerOwners.ofClient(7, ANN), (short) 0, 0);
+        batch.append(1, null, new byte[1], List.of());
+        var outcome = new CompletableFuture<BatchOutcome>();
+        appends.append(
+                new BatchAppend(
+                        LedPartition.ID,
+                        ReceivedPayload.of(batch.build(), () -> {}),
+                        Acks.ALL,
+                        Optional.empty(),
+                        System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
+                        Optional.of(client)),
+                outcome::complete);
+        return outcome.get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void otherIdsHaveNoOwner() {
+        assertEquals(7, ProducerOwners.ofClient(7, NOBODY));
+        assertEquals(1L << 32, ProducerOwners.ofClient(1L << 32, ANN));
+        for (long id : new long[] {-1, 7, 1L << 32, MetadataLimits.PRODUCER_IDS_END | (1L << 52)}) {
+            assertTrue(ProducerOwners.mayUse(ANN, id, false), Long.toHexString(id));
+        }
+    }
+}
