@@ -171,6 +171,34 @@ class MigrateCommandTest {
     }
 
     @Test
+    void aMovedGroupKeepsWhatItHasCommittedInWeirlogSince() {
+        create("twice");
+        var partition = new PartitionRef("twice", 0);
+        var early = List.of("ahead", "rewound", "both", "resumed");
+        early.forEach(group -> original.groups().commit(group, Map.of(partition, GroupPosition.of(1))));
+        original.groups().commit("late", Map.of(partition, GroupPosition.of(1)));
+        assertEquals(
+                1,
+                migrate("twice", "--finish", "--group", String.join("|", early)).code());
+
+        copy.groups().commit("ahead", Map.of(partition, GroupPosition.of(3)));
+        copy.groups().commit("rewound", Map.of(partition, GroupPosition.of(0)));
+        copy.groups().commit("both", Map.of(partition, GroupPosition.of(3)));
+        original.groups().commit("both", Map.of(partition, GroupPosition.of(2)));
+        original.groups().commit("resumed", Map.of(partition, GroupPosition.of(2)));
+        // A trial with the copy, before the group was moved: its program has not processed these records.
+        copy.groups().commit("late", Map.of(partition, GroupPosition.of(3)));
+
+        var finished = migrate("twice", "--finish");
+        assertEquals(0, finished.code(), finished.err());
+        Map.of("ahead", 3, "rewound", 0, "both", 3, "resumed", 2, "late", 1)
+                .forEach((group, offset) -> assertEquals(
+                        Map.of(partition, GroupPosition.of(offset)),
+                        copy.groups().committed(group),
+                        group));
+    }
+
+    @Test
     void anotherTopicOfTheSameNameIsNoticed() {
         create("again");
         assertEquals(0, migrate("again").code());

@@ -20,6 +20,8 @@ final class GroupMoves {
     private final List<Outcome.Group> outcomes = new ArrayList<>();
     /// Why topics stay closed, by name.
     private final Map<String, String> unfinished = new HashMap<>();
+    /// The offsets that this run has copied, by group.
+    private final Map<String, Map<PartitionRef, GroupPosition>> copied = new HashMap<>();
 
     GroupMoves(WeirlogClient target) {
         this.target = target;
@@ -33,11 +35,37 @@ final class GroupMoves {
         }
         var problem = group.active()
                 ? Optional.of("it has members in Kafka, which go on committing: stop them, and finish again")
-                : commit(group.name(), positions);
+                : copy(group.name(), positions);
         outcomes.add(new Outcome.Group(group.name(), problem.isPresent() ? 0 : positions.size(), problem));
         if (problem.isPresent()) {
             keepClosed(positions, "group " + group.name() + " reads it, and was not moved");
         }
+    }
+
+    private Optional<String> copy(String group, Map<PartitionRef, GroupPosition> positions) {
+        Map<PartitionRef, GroupPosition> pending;
+        try {
+            pending = MovedMarks.pending(target.groups(), group, positions);
+        } catch (WeirlogException e) {
+            return Optional.of(e.getMessage());
+        }
+        var problem = commit(group, pending);
+        if (problem.isEmpty()) {
+            copied.put(group, pending);
+        }
+        return problem;
+    }
+
+    /// Notes the copied offsets of topics that stay closed, because the next run looks at their groups again.
+    void mark(Set<String> closedTopics) {
+        outcomes.replaceAll(outcome -> {
+            var marks = new HashMap<>(copied.getOrDefault(outcome.name(), Map.of()));
+            marks.keySet().removeIf(partition -> !closedTopics.contains(partition.topic()));
+            return commit(MovedMarks.groupFor(outcome.name()), marks)
+                    .map(why -> "its move cannot be noted, so the next run overwrites its offsets in Weirlog: " + why)
+                    .map(problem -> new Outcome.Group(outcome.name(), outcome.partitions(), Optional.of(problem)))
+                    .orElse(outcome);
+        });
     }
 
     /// Keeps the topics of a group closed that is not to be moved now, unless an earlier run has moved it. Once a topic
@@ -63,10 +91,10 @@ final class GroupMoves {
         return positions;
     }
 
-    /// Whether the group is at least as far in Weirlog. It is behind if it has gone on in Kafka since it was moved.
+    /// Whether the group was moved, or is at least as far in Weirlog. It is behind if it has gone on in Kafka since.
     private boolean isMoved(String group, Map<PartitionRef, GroupPosition> positions) {
         var moved = committed(target.groups(), group);
-        return positions.entrySet().stream()
+        return MovedMarks.pending(target.groups(), group, positions).entrySet().stream()
                 .allMatch(position -> Optional.ofNullable(moved.get(position.getKey()))
                         .filter(there ->
                                 there.nextOffset() >= position.getValue().nextOffset())
@@ -90,6 +118,9 @@ final class GroupMoves {
     }
 
     private Optional<String> commit(String group, Map<PartitionRef, GroupPosition> positions) {
+        if (positions.isEmpty()) {
+            return Optional.empty();
+        }
         try {
             return target.groups().commit(group, positions).entrySet().stream()
                     .findFirst()

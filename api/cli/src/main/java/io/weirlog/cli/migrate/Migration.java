@@ -125,6 +125,11 @@ public final class Migration {
             copies.open(topic.plan().name());
             topic.opened();
         }));
+        groups.mark(topics.stream()
+                .map(TopicMove::outcome)
+                .filter(topic -> topic.state() != Outcome.State.OPEN)
+                .map(Outcome.Topic::name)
+                .collect(Collectors.toSet()));
         return groups.outcomes();
     }
 
