@@ -1,9 +1,11 @@
 package io.weirlog.kafka;
 
+import io.weirlog.log.LogSlice;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.request.Throttle;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 
@@ -34,6 +36,21 @@ final class FetchRequests {
         }
         var fetcher = new PartitionFetcher(sources, request, context.version());
         var atOnce = throttle.atOnce(context.client(), QuotaKey.BYTES_READ_PER_SECOND);
-        return new PendingFetch(means, request, context, fetcher, (int) Math.min(bytesMax, atOnce)).begin();
+        var fetched = new PendingFetch(means, request, context, fetcher, (int) Math.min(bytesMax, atOnce)).begin();
+        var login = context.connection().login();
+        return fetched.isDone() ? fetched : fetched.thenApply(reply -> afterWaiting(reply, login));
+    }
+
+    /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that
+    /// the client can log in again over the same connection.
+    private static Reply afterWaiting(Reply reply, LoginSession login) {
+        var lapse = login.lapse();
+        if (lapse.isPresent()
+                && reply instanceof Reply.Body(FetchResponseData answer, var slices)
+                && RequestQuota.recordBytes(answer) > 0) {
+            slices.forEach(LogSlice::close);
+            return new Reply.End(lapse.get());
+        }
+        return reply;
     }
 }

@@ -39,7 +39,7 @@ final class LoginSession {
     private final long beganNanos;
     private ClientIdentity client;
     private volatile State state = new State.Idle();
-    /// Replaced by logins, and by checks of them on the connection's thread.
+    /// Replaced by logins, and by checks of them.
     private final AtomicReference<Optional<Known>> known = new AtomicReference<>(Optional.empty());
 
     /// How clients of a port are let in.
@@ -120,6 +120,21 @@ final class LoginSession {
                     + " and has not logged in: auth.mode is on, so clients need a security.protocol with SASL");
         }
         checkStillHolds();
+    }
+
+    /// For a request that has waited since it was admitted. Any thread.
+    ///
+    /// @return why the login does not count any more; empty if it does
+    Optional<String> lapse() {
+        if (terms.mode() != AuthMode.ON) {
+            return Optional.empty();
+        }
+        try {
+            checkStillHolds();
+            return Optional.empty();
+        } catch (InvalidRequestException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     private void checkStillHolds() {

@@ -45,7 +45,7 @@ final class RequestQuota {
         };
     }
 
-    private static long recordBytes(FetchResponseData answer) {
+    static long recordBytes(FetchResponseData answer) {
         long bytes = 0;
         for (var topic : answer.responses()) {
             for (var partition : topic.partitions()) {

@@ -6,13 +6,20 @@ import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.security.Guard;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Gives everybody who has logged in the same rights to all things.
 final class SomeRights implements Guard {
+    private final AtomicInteger questions = new AtomicInteger();
     private volatile Set<Need> given = Set.of();
 
     void give(Set<Need> rights) {
         given = Set.copyOf(rights);
+    }
+
+    /// How often a right was looked up.
+    int questions() {
+        return questions.get();
     }
 
     @Override
@@ -37,6 +44,7 @@ final class SomeRights implements Guard {
 
     @Override
     public boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name) {
+        questions.incrementAndGet();
         return client.principal() instanceof ClientIdentity.Principal.User && given.contains(new Need(operation, type));
     }
 

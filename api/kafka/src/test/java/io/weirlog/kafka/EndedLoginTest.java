@@ -1,0 +1,41 @@
+package io.weirlog.kafka;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.kafka.ApiRight.Need;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A login ends while a request of its connection waits.
+class EndedLoginTest {
+    @Test
+    void aWaitingFetchGetsNoRecordThatIsWrittenAfterItsTokenWasRevoked(@TempDir Path folder) throws Exception {
+        var rights = new SomeRights();
+        rights.give(Set.of(new Need(Operation.READ, ResourceType.TOPIC)));
+        try (var node = KafkaNode.guarded(folder, rights);
+                var client = node.connect();
+                var producer = node.client.producer()) {
+            node.create("orders", 1);
+            var access = node.client.admin().access();
+            var token = access.createToken("ann", Duration.ofHours(1), "");
+            assertEquals(Errors.NONE, Logged.in(client, token.text()).error());
+            client.send(
+                    ApiKeys.FETCH, 12, Samples.fetch("orders", 0).setMinBytes(1).setMaxWaitMs(60_000));
+            await(() -> rights.questions() > 0);
+
+            access.revokeToken(token.listing().id());
+            producer.send(ProducerRecord.of("orders", "too late")).join();
+            assertTrue(client.isClosed());
+        }
+    }
+}
