@@ -1,6 +1,7 @@
 package io.weirlog.kafka;
 
 import io.weirlog.kafka.ServedApi.Course;
+import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.consume.PreferredReplicas;
 import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.security.Guard;
@@ -86,7 +87,15 @@ final class ServedApis {
                         offsets::endOfEpoch),
                 ServedApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, cluster::describe)));
         var rights = new ApiRights(new TopicNaming(topics), Administration.createsTopics(broker.config()));
-        return new ServedApis(rights.before(rows, guard), transactions::announce);
+        return new ServedApis(observed(rights.before(rows, guard), broker), transactions::announce);
+    }
+
+    private static List<ServedApi<?>> observed(List<ServedApi<?>> rows, ServedBroker broker) {
+        if (broker.config().network().auth().mode() != AuthMode.OBSERVE) {
+            return rows;
+        }
+        var missing = new MissingLogins(broker.means().meters());
+        return rows.stream().<ServedApi<?>>map(row -> missing.before(row)).toList();
     }
 
     Optional<ServedApi<?>> find(short key) {

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.NodeStartException;
@@ -32,12 +33,14 @@ final class KafkaNode implements AutoCloseable {
     private final Node node;
     private final KafkaListener listener;
     private final ApiRights rights;
+    private final MeterRegistry meters;
     final WeirlogClient client;
 
     private KafkaNode(Node node, OpenedPort port, WeirlogClient.Builder client) {
         this.node = node;
         this.listener = Objects.requireNonNull(port.listener);
         this.rights = Objects.requireNonNull(port.rights);
+        this.meters = Objects.requireNonNull(port.meters);
         this.client = client.bootstrap(node.clientAddress()).build();
     }
 
@@ -97,6 +100,7 @@ final class KafkaNode implements AutoCloseable {
         private final Optional<Guard> guard;
         private @Nullable KafkaListener listener;
         private @Nullable ApiRights rights;
+        private @Nullable MeterRegistry meters;
 
         private OpenedPort(Optional<Guard> guard) {
             this.guard = guard;
@@ -114,6 +118,7 @@ final class KafkaNode implements AutoCloseable {
                     : (KafkaListener) real.open(address, broker);
             listener = opened;
             rights = new ApiRights(new TopicNaming(broker.topics()), false);
+            meters = broker.means().meters();
             return opened;
         }
     }
@@ -144,6 +149,10 @@ final class KafkaNode implements AutoCloseable {
     /// What each of them needs.
     ApiRights rights() {
         return rights;
+    }
+
+    MeterRegistry meters() {
+        return meters;
     }
 
     Wire connect() throws IOException {

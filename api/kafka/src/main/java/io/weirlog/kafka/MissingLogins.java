@@ -1,0 +1,49 @@
+package io.weirlog.kafka;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.LogBudget;
+import java.time.Duration;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reports clients without a login while `auth.mode` is `observe`.
+///
+/// With `on` this port disconnects them before it looks at any rule. The gates alone would miss a client that a rule
+/// for everybody allows, or that only asks for lists.
+final class MissingLogins {
+    private static final Logger LOG = LoggerFactory.getLogger(MissingLogins.class);
+    private static final int LINES_PER_MINUTE_MAX = 10;
+
+    private final MeterRegistry meters;
+    private final LogBudget budget = new LogBudget(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
+
+    MissingLogins(MeterRegistry meters) {
+        this.meters = meters;
+    }
+
+    /// The same API, which also reports these clients.
+    <Q extends ApiMessage> ServedApi<Q> before(ServedApi<Q> api) {
+        if (LoginSession.BEFORE_LOGIN.contains(api.key())) {
+            return api;
+        }
+        return api.handledBy((request, context) -> {
+            if (!(context.client().principal() instanceof ClientIdentity.Principal.User)) {
+                report(context.client());
+            }
+            return api.answer(request, context);
+        });
+    }
+
+    private void report(ClientIdentity client) {
+        meters.counter("weirlog.access.refusals", "kind", "identity", "outcome", "observed")
+                .increment();
+        budget.take(System.nanoTime())
+                .ifPresent(leftOut -> LOG.warn(
+                        "{} has not logged in, so auth.mode=on would disconnect it; {} more such requests were not"
+                                + " logged",
+                        client,
+                        leftOut));
+    }
+}
