@@ -266,7 +266,7 @@ final class ApiRights {
                 row(
                         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                         ConsumerGroupHeartbeatRequestData.class,
-                        GroupGates.heartbeat(),
+                        GroupGates.heartbeat(topics),
                         need(READ, GROUP),
                         need(DESCRIBE, TOPIC)),
                 row(

@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -40,7 +41,7 @@ final class GroupGates {
         };
     }
 
-    static Gate<ConsumerGroupHeartbeatRequestData> heartbeat() {
+    static Gate<ConsumerGroupHeartbeatRequestData> heartbeat(TopicNaming naming) {
         return (request, asker, serve) -> {
             asker.demand(READ, GROUP, request.groupId());
             var topics = Optional.ofNullable(request.subscribedTopicNames()).orElseGet(List::of);
@@ -49,8 +50,18 @@ final class GroupGates {
             Optional.ofNullable(request.subscribedTopicRegex())
                     .filter(pattern -> !pattern.isEmpty())
                     .ifPresent(asker::demandAllOf);
-            return serve.apply(request);
+            return serve.apply(request)
+                    .thenApply(reply -> reply.changed(
+                            ConsumerGroupHeartbeatResponseData.class, answer -> demandAssigned(answer, naming, asker)));
         };
+    }
+
+    /// A member sends its subscription only when that changes, and the rules may have changed since.
+    private static void demandAssigned(ConsumerGroupHeartbeatResponseData answer, TopicNaming naming, Asker asker) {
+        Optional.ofNullable(answer.assignment()).stream()
+                .flatMap(assignment -> assignment.topicPartitions().stream())
+                .flatMap(assigned -> naming.name(assigned.topicId(), "").stream())
+                .forEach(topic -> asker.demand(DESCRIBE, TOPIC, topic));
     }
 
     static Gate<OffsetCommitRequestData> commit(TopicNaming topics) {
@@ -134,6 +145,7 @@ final class GroupGates {
                 (answer, refused) -> answer.setGroups(ItemGate.joined(answer.groups(), refused)));
         return (request, asker, serve) -> each.pass(request, asker, serve)
                 .thenApply(reply -> reply.changed(DescribeGroupsResponseData.class, answer -> {
+                    answer.groups().forEach(group -> MemberTopics.hide(group, asker));
                     if (request.includeAuthorizedOperations()) {
                         answer.groups().stream()
                                 .filter(group -> group.errorCode() == Errors.NONE.code())
