@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.GroupPosition;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.client.QuotaSubject;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +79,32 @@ class QuotaTest {
             assertTrue(longest("fetch-size-max", consumer.metrics()) <= 400_000, "more than a second's worth at once");
             var millis = longest("fetch-throttle-time-max", consumer.metrics());
             assertTrue(millis > 0 && millis < 2_000, () -> millis + " ms");
+        }
+    }
+
+    @Test
+    void aConsumerThatWaitsForItsQuotaStaysInItsGroupAndCommits() throws Exception {
+        node.create("slow", 1);
+        try (var producer = KafkaClients.producer(node, Map.of())) {
+            producer.send(new ProducerRecord<>("slow", VALUE)).get();
+        }
+        limit("member", QuotaKey.BYTES_READ_PER_SECOND, 100);
+        var configs = Map.<String, Object>of("client.id", "member", "group.id", "slow", "heartbeat.interval.ms", "50");
+        try (var consumer = KafkaClients.consumer(node, configs)) {
+            consumer.subscribe(List.of("slow"));
+            assertEquals(1, KafkaClients.poll(consumer, 1).size());
+            assertTrue(longest("fetch-throttle-time-max", consumer.metrics()) > 600_000);
+            var before = longest("heartbeat-total", consumer.metrics());
+            Await.await("it sends no heartbeats", () -> {
+                consumer.poll(Duration.ofMillis(50));
+                return longest("heartbeat-total", consumer.metrics()) >= before + 3;
+            });
+            consumer.commitSync(Duration.ofSeconds(20));
+            assertEquals(
+                    List.of(1L),
+                    node.client.groups().committed("slow").values().stream()
+                            .map(GroupPosition::nextOffset)
+                            .toList());
         }
     }
 
