@@ -38,7 +38,7 @@ final class FetchRequests {
         var atOnce = throttle.atOnce(context.client(), QuotaKey.BYTES_READ_PER_SECOND);
         var fetched = new PendingFetch(means, request, context, fetcher, (int) Math.min(bytesMax, atOnce)).begin();
         var login = context.connection().login();
-        return fetched.isDone() ? fetched : fetched.thenApply(reply -> afterWaiting(reply, login));
+        return fetched.thenApply(reply -> afterWaiting(reply, login));
     }
 
     /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that
