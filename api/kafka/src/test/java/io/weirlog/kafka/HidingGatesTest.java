@@ -16,6 +16,8 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignm
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
@@ -106,6 +108,20 @@ class HidingGatesTest {
         assertEquals(
                 List.of("my topic"),
                 state.topics().stream().map(TopicData::topic).toList());
+    }
+
+    @Test
+    void classicMembersWhoseBytesCannotBeReadAreShownAsTheyAre() {
+        var member = new DescribeGroupsResponseData.DescribedGroupMember().setMemberMetadata(new byte[] {0, 1, 127});
+        var group = new DescribeGroupsResponseData.DescribedGroup()
+                .setGroupId("my group")
+                .setProtocolType("consumer")
+                .setMembers(List.of(member.duplicate()));
+        through(
+                GroupGates.describe(),
+                new DescribeGroupsRequestData().setGroups(List.of("my group")),
+                new DescribeGroupsResponseData().setGroups(List.of(group)));
+        assertEquals(List.of(member), group.members());
     }
 
     @Test
