@@ -13,11 +13,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.AppInfoParser;
 
 /// A program over Kafka's Java clients, of any version from 3.9 on: a member of a group that takes numbers from one
-/// topic
-/// and writes each to another, in transactions that have the group's offsets in them (KIP-447). It runs until it is
-/// killed.
-/// Arguments: `bootstrap.servers`, the topic with the numbers, the one for the results, the `group.id`, and a
-/// `transactional.id`.
+/// topic and writes each to another, in transactions that have the group's offsets in them (KIP-447). It runs until it
+/// is killed. Arguments: `bootstrap.servers`, the topic with the numbers, the one for the results, the `group.id`, and
+/// a `transactional.id`.
 public final class Transfers {
     private static final int PARTITIONS = 6;
 

@@ -20,10 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of the README, then of each page, in their order and as they stand there, in one folder that has
-/// the
-/// repository's files and with the one node that the README starts. Only the port is another one, by the environment,
-/// so
-/// that a node that runs on this machine is not disturbed.
+/// the repository's files and with the one node that the README starts. Only the port is another one, by the
+/// environment, so that a node that runs on this machine is not disturbed.
 @Timeout(600)
 @Tag("side-by-side")
 class DocumentedCommandsTest {

@@ -14,8 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /// Topics as a cluster's answers say they are: each with its number of partitions and its `retention.ms`. Changed
-/// through
-/// one node, they must be so on every one.
+/// through one node, they must be so on every one.
 final class KnownTopics {
     private static final long SHOWN_SECONDS_MAX = 20;
     private static final long LOOK_AGAIN_MILLIS = 20;

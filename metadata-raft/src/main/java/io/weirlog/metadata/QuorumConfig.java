@@ -14,8 +14,7 @@ import java.util.UUID;
 ///     names and ports by which they find each other. Use names that move with the node: the address of a voter
 ///     never changes. From then on the log says who votes, whatever stands here. A node that is not among them
 ///     joins: it starts empty, and waits to be added.
-/// @param bind where to listen for the other voters; port 0 takes any free one, which only a single voter can
-///     do
+/// @param bind where to listen for the other voters; port 0 takes any free one, which only a single voter can do
 /// @param tls how the connections between voters are secured; absent: they are not
 public record QuorumConfig(
         Path directory,

@@ -30,8 +30,7 @@ public final class RecordBatch {
     }
 
     /// The batch at the buffer's position, once its length is known to lie within the buffer and its magic to be 2.
-    /// More
-    /// bytes may follow it. Its CRC and records are not looked at.
+    /// More bytes may follow it. Its CRC and records are not looked at.
     public static RecordBatch parse(ByteBuffer buffer) throws MalformedBatchException {
         if (buffer.remaining() < BatchFormat.HEADER_BYTES) {
             throw new MalformedBatchException("a batch has a header of " + BatchFormat.HEADER_BYTES

@@ -103,8 +103,7 @@ public final class RecordBatchBuilder {
     }
 
     /// An upper bound of [#estimatedBytes] after one more record of these lengths (null counts as 0) without
-    /// headers, or
-    /// with headers of `headerBytes` together.
+    /// headers, or with headers of `headerBytes` together.
     public long estimatedBytesWith(long keyBytes, long valueBytes, long headerBytes) {
         return size + recordBytesMax(keyBytes, valueBytes, headerBytes);
     }

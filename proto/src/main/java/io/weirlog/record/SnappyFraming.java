@@ -12,8 +12,7 @@ import org.xerial.snappy.Snappy;
 /// ```
 ///
 /// Bytes without that magic are taken for one bare snappy block, as some clients write and Kafka's accept. The
-/// framing is
-/// handled here because the library's stream allocates whatever length a block claims.
+/// framing is handled here because the library's stream allocates whatever length a block claims.
 final class SnappyFraming {
     private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
     private static final int HEADER_BYTES = MAGIC.length + 2 * Integer.BYTES;

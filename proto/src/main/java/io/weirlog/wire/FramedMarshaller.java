@@ -14,8 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Marshals [Framed] messages: out, payloads are drained from where they lie; in, they stay in network memory when it
-/// is
-/// in one piece, and are gathered into one buffer by a single copy when it is not.
+/// is in one piece, and are gathered into one buffer by a single copy when it is not.
 public final class FramedMarshaller<M extends MessageLite> implements Marshaller<Framed<M>> {
     private final FramedLayout<M> layout;
     private final BufferSource buffers;

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.ParameterException;
 
 /// Each call of `weirlog` in a code block of the pages, and each in the table of tasks, is one that the command takes,
-/// with
-/// all of its options and their values.
+/// with all of its options and their values.
 class DocumentedCommandLinesTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern BLOCK = Pattern.compile("^```\\w*\\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);

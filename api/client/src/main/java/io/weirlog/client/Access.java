@@ -28,9 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Says who may do what: users, tokens, access rules and quotas. Passwords and tokens are made and hashed here; no
-/// broker
-/// sees them. Every call blocks for at most the client's request timeout and throws a [WeirlogException] if it fails; a
-/// call that is repeated for a lost answer is done once. Thread-safe.
+/// broker sees them. Every call blocks for at most the client's request timeout and throws a [WeirlogException] if it
+/// fails; a call that is repeated for a lost answer is done once. Thread-safe.
 public final class Access {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int TOKEN_BYTES = 32;

@@ -11,9 +11,8 @@ import java.util.TreeMap;
 ///
 /// Sizes go up in steps of an eighth, so that little of an array stays empty. Free arrays take no more than what
 /// records have left of the producer's memory, or a small part of it when that is full: the next batch begins a little
-/// later
-/// than the room for it is free. They go when nobody has needed them for a while, and when batches of other sizes need
-/// their room.
+/// later than the room for it is free. They go when nobody has needed them for a while, and when batches of other sizes
+/// need their room.
 final class BatchArrays implements ArraySource {
     private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
     private static final int STEPS = 8;

@@ -12,8 +12,7 @@ import java.util.Optional;
 
 /// Asks why something does not work as it should: what is so, since when, what caused it, and what to do. Every call
 /// blocks for at most the client's request timeout and throws a [WeirlogException] if it fails; `UNSUPPORTED` comes
-/// from
-/// brokers of an older version. Thread-safe.
+/// from brokers of an older version. Thread-safe.
 public final class Explain {
     private final UnaryCalls calls;
     private final Duration timeout;

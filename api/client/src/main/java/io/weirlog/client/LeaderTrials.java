@@ -14,8 +14,8 @@ final class LeaderTrials {
     private final Duration patience;
     private final Map<PartitionRef, Trial> trials = new HashMap<>();
 
-    /// @param failingNanos since when the partition has come back from one after the other unserved; empty: it has
-    ///     not
+    /// @param failingNanos since when the partition has come back from one after the other unserved;
+    ///     empty: it has not
     private record Trial(Address leader, OptionalLong failingNanos) {}
 
     /// @param patience after so long without being served it is the user's

@@ -1,8 +1,7 @@
 package io.weirlog.client;
 
 /// Sees every record of a producer on its way: for tracing, auditing, counting, or adding headers. Several are called
-/// in
-/// the order in which [ProducerOptions.Builder#interceptors] got them.
+/// in the order in which [ProducerOptions.Builder#interceptors] got them.
 ///
 /// What one of them throws is logged and passed over, as Kafka's clients do it: something that watches must not keep
 /// records from being written. So what a record must not be written without is no matter for an interceptor.

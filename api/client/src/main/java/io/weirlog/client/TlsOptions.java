@@ -17,8 +17,7 @@ public final class TlsOptions {
     }
 
     /// TLS with brokers whose certificates these authorities have signed. A broker's certificate must also be for the
-    /// host
-    /// name, or the address, at which it is reached.
+    /// host name, or the address, at which it is reached.
     public static TlsOptions trusting(Path authorities) {
         return new TlsOptions(
                 TlsFiles.trusting(Objects.requireNonNull(authorities, "authorities")), TlsVersion.TLS_1_3);

@@ -7,8 +7,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// What a producer has for one topic: a lane for each partition that it has sent to, and the partition that gets
-/// records
-/// which may go to any. Thread-safe.
+/// records which may go to any. Thread-safe.
 final class TopicLanes {
     private final StickyPartition sticky;
     private final Function<PartitionRef, PartitionLane> make;

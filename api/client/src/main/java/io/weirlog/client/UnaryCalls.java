@@ -111,8 +111,7 @@ final class UnaryCalls {
     <Q, R> void stream(MethodDescriptor<Q, R> method, Q request, Duration timeout, Consumer<R> parts) {
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
         // A broker that hangs would use up the time for all of the answer: one that does not is found before. It may
-        // also
-        // have forgotten the login, which is renewed by that.
+        // also have forgotten the login, which is renewed by that.
         call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
         for (var unreached = 1; ; unreached++) {
             var address = connections.any();

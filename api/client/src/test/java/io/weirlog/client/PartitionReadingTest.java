@@ -35,8 +35,7 @@ class PartitionReadingTest {
     }
 
     /// The end of a transaction, or what compaction has left of a batch. Brokers would take the position for one that
-    /// was
-    /// cut off if they were told the epoch of a record before it.
+    /// was cut off if they were told the epoch of a record before it.
     @Test
     void theEpochIsThatOfTheLastBatchAlsoWithoutRecords() {
         reading.returned(12, OptionalInt.of(4));

@@ -33,9 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker is evacuated while its topic is written to, and meanwhile the broker that gets the copy, the one that
-/// leads,
-/// and the command that watches are killed -9. In the end all is where it should be: every acknowledged record at its
-/// offset, and the replicas the same byte for byte.
+/// leads, and the command that watches are killed -9. In the end all is where it should be: every acknowledged record
+/// at its offset, and the replicas the same byte for byte.
 ///
 /// The normal run moves 48 MiB; `-Dweirlog.reassign.bytes=5368709120` moves 5 GiB.
 @Sampled(3)

@@ -20,9 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Members of a group take numbers from one topic and write them to another in transactions, with Kafka's clients of
 /// today and older ones, which keep their epoch (before KIP-890). Each has a host of its own, as each of the three
-/// brokers has.
-/// Always one member and one broker at a time are killed, stopped or cut off. In the end each number has its effect
-/// once.
+/// brokers has. Always one member and one broker at a time are killed, stopped or cut off. In the end each number has
+/// its effect once.
 @Sampled(2)
 @Needs({Tool.KAFKA_JARS, Tool.NETWORK_NAMESPACES})
 class TransactionFaultsTest {

@@ -15,14 +15,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /// When the active controller gives leaderships back to the preferred leaders: a broker that was away leads nothing
-/// when
-/// it comes back, and those that took over would carry its load for ever.
+/// when it comes back, and those that took over would carry its load for ever.
 ///
 /// Every so often each broker is looked at. Of the partitions that prefer it, it should lead all but a few percent. If
-/// it
-/// does not, all of them are proposed for which it is in sync and in service, in bounded batches, one under way at a
-/// time.
-/// Whether an election still makes sense is decided when it is applied.
+/// it does not, all of them are proposed for which it is in sync and in service, in bounded batches, one under way at a
+/// time. Whether an election still makes sense is decided when it is applied.
 public final class LeaderBalancer {
     /// @param percentMax of the partitions that prefer a broker, others may lead so many without a remedy
     public record Rules(boolean enabled, long intervalMillis, int percentMax) {}
@@ -37,8 +34,7 @@ public final class LeaderBalancer {
     }
 
     /// This node is the active controller now. The first check is due after a whole interval: brokers may just be
-    /// coming
-    /// back.
+    /// coming back.
     public void activate(long nowMillis) {
         deactivate();
         if (rules.enabled()) {

@@ -16,8 +16,7 @@ public final class AccessChecks {
     private AccessChecks() {}
 
     /// What is wrong with the name of somebody; empty if it is legal. Almost any character may be in one, since some
-    /// come
-    /// from certificates.
+    /// come from certificates.
     public static Optional<String> principalProblem(String name) {
         return name.equals(AccessRule.EVERYBODY)
                 ? Optional.of("nobody can be called *, which stands for everybody")

@@ -7,8 +7,7 @@ import io.weirlog.common.TopicPartition;
 import java.util.List;
 
 /// The in-sync set that a leader wants for one of its partitions, if nothing has come between. Or the wish of a
-/// replica,
-/// the leader or another one, to leave because its log has failed: the set as it is, without the replica.
+/// replica, the leader or another one, to leave because its log has failed: the set as it is, without the replica.
 ///
 /// @param leaderEpoch of the partition
 /// @param partitionEpoch of the partition as who asks knows it

@@ -5,8 +5,8 @@ import java.util.Set;
 
 /// What the replicas of a partition may have lost when something happened to one of them.
 ///
-/// @param doubtful may have lost what they had acknowledged, by an unclean stop; those with `durability=fsync` have
-///     not
+/// @param doubtful may have lost what they had acknowledged, by an unclean stop;
+///     those with `durability=fsync` have not
 /// @param incomplete may have lost any log with one of their disks
 /// @param logless have no usable log any more: they are complete under no circumstances
 /// @param renewed must not go on leading in the same epoch: their former life may have handed out records that they

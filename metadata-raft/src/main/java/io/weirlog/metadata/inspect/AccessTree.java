@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Who may do what as plain maps, lists, texts and numbers. Nothing by which somebody could log in, or guess a
-/// password,
-/// is among them.
+/// password, is among them.
 final class AccessTree {
     private AccessTree() {}
 

@@ -12,7 +12,7 @@ import java.util.function.Function;
 /// "$topic"                                   what the variable stands for
 /// {"$times": 1000, "of": "x"}                "xxx..."
 /// {"$count": 3, "of": {"value": "n-%"}}      [{"value": "n-0"}, {"value": "n-1"}, {"value": "n-2"}]; "from" begins
-/// later
+///                                            at a later number
 /// {"$next": 2, "of": {"value": "n-%"}}       the same, counting on from the last such one of the scenario
 /// {"$all_of": "n-%"}                         ["n-0", "n-1", ...]: one for each that was counted by $next; "from" too
 /// ```

@@ -30,8 +30,7 @@ public final class PartitionCauses {
     }
 
     /// The partitions of all topics that are in trouble for more than a broker that is out of service: that one
-    /// explains
-    /// thousands of missing replicas by itself.
+    /// explains thousands of missing replicas by itself.
     public static List<TopicPartition> inTrouble(MetadataImage image) {
         return leaderlessFirst(
                 image.topics().stream(),

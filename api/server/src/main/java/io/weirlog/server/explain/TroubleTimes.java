@@ -19,8 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Since when brokers are out of service, partitions have no leader, and replicas are not in sync. The metadata say
-/// only
-/// that it is so. Remembers what is in trouble now, and nothing else.
+/// only that it is so. Remembers what is in trouble now, and nothing else.
 public final class TroubleTimes implements MetadataListener {
     static final Duration RESTARTS_KEPT = Duration.ofMinutes(30);
     private static final int RESTARTS_KEPT_MAX = 20;

@@ -16,10 +16,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Hides fields of records: in keys and values that are JSON, at any depth, and in headers. JSON may also be kept as
-/// text
-/// within JSON, as outboxes do, or have a schema's number before it. Other forms have no fields that could be told
-/// apart,
-/// and stay as they are.
+/// text within JSON, as outboxes do, or have a schema's number before it. Other forms have no fields that could be told
+/// apart, and stay as they are.
 ///
 /// @param fields their names
 record Masks(Set<String> fields) {

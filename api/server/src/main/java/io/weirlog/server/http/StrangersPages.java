@@ -50,8 +50,7 @@ final class StrangersPages {
     }
 
     /// Images, scripts and frames are asked for without an origin. Their page does not get to see the answer, but it
-    /// could
-    /// keep the node busy. A link from elsewhere is fine.
+    /// could keep the node busy. A link from elsewhere is fine.
     private static boolean isPartOfAnotherSite(HttpHeaders headers) {
         var site = headers.get("Sec-Fetch-Site", "none");
         return !site.equals("none")
