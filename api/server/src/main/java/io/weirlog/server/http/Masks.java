@@ -1,15 +1,18 @@
 package io.weirlog.server.http;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.JsonWriter;
+import com.google.gson.stream.MalformedJsonException;
 import com.google.protobuf.ByteString;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.Header;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +25,12 @@ import java.util.regex.Pattern;
 /// @param fields their names
 record Masks(Set<String> fields) {
     private static final String MASK = "•••";
-    private static final Pattern MAYBE_JSON = Pattern.compile("\\ufeff?\\s*[\\[{]");
+    private static final Pattern MAYBE_JSON = Pattern.compile("\\ufeff?\\s*([\\[{\"])");
+    private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\u\\p{XDigit}{4}");
+    /// Characters that a backslash can also stand for without a number.
+    private static final Pattern SHORT_ESCAPE = Pattern.compile("[\"'/\\\\\\p{Cntrl}]");
+    /// Levels of JSON in a text in JSON. Each costs a pass over the value, so deeper ones are hidden unread.
+    private static final int TEXT_LEVELS_MAX = 8;
     /// Serializers that use a schema registry write a zero byte and the schema's number first.
     private static final int SCHEMA_BYTES = 5;
     private static final ByteString MASK_BYTES = ByteString.copyFromUtf8(MASK);
@@ -68,7 +76,7 @@ record Masks(Set<String> fields) {
     private ByteString of(ByteString bytes) {
         int begin = hasSchema(bytes) ? SCHEMA_BYTES : 0;
         var json = bytes.substring(begin);
-        return masked(json.toStringUtf8())
+        return masked(json.toStringUtf8(), 0)
                 .map(text -> json.isValidUtf8() ? ByteString.copyFromUtf8(text) : MASK_BYTES)
                 .map(bytes.substring(0, begin)::concat)
                 .orElse(bytes);
@@ -80,54 +88,95 @@ record Masks(Set<String> fields) {
                 && (bytes.byteAt(SCHEMA_BYTES) == '{' || bytes.byteAt(SCHEMA_BYTES) == '[');
     }
 
-    /// Empty if there is nothing to hide. What begins like JSON and is none is hidden as a whole: it may be several
-    /// documents, or one with a fault.
-    private Optional<String> masked(String text) {
-        var isText = text.startsWith("\"");
-        if (!isText && !MAYBE_JSON.matcher(text).lookingAt()) {
+    /// Empty if there is nothing to hide. Text that begins like JSON but is not valid is hidden as a whole if it may
+    /// name a field: it may be several documents, or one with a fault.
+    ///
+    /// @param level the number of JSON texts around this one
+    private Optional<String> masked(String text, int level) {
+        var beginning = MAYBE_JSON.matcher(text);
+        if (!beginning.lookingAt() || !mayNameAField(text)) {
             return Optional.empty();
         }
-        // A name can be written in many ways once there are escapes.
-        if (text.indexOf('\\') < 0 && fields.stream().noneMatch(text::contains)) {
-            return Optional.empty();
+        if (level > TEXT_LEVELS_MAX) {
+            return Optional.of(MASK);
         }
-        try {
-            var json = JsonParser.parseString(text);
-            return isText
-                    ? inText(json).map(JsonElement::toString)
-                    : hide(json) ? Optional.of(json.toString()) : Optional.empty();
-        } catch (JsonParseException e) {
-            return isText ? Optional.empty() : Optional.of(MASK);
-        }
-    }
-
-    /// Of JSON that is kept as text in JSON; empty if there is nothing to hide.
-    private Optional<JsonElement> inText(JsonElement element) {
-        return element instanceof JsonPrimitive primitive && primitive.isString()
-                ? masked(primitive.getAsString()).map(JsonPrimitive::new)
-                : Optional.empty();
-    }
-
-    /// Whether there was anything to hide.
-    private boolean hide(JsonElement element) {
+        var shown = new StringWriter();
+        var reader = new JsonReader(new StringReader(text));
+        reader.setStrictness(Strictness.LENIENT);
+        var writer = new JsonWriter(shown);
         var hidden = false;
-        if (element instanceof JsonObject object) {
-            for (var field : object.entrySet()) {
-                var shown = fields.contains(field.getKey())
-                        ? Optional.<JsonElement>of(new JsonPrimitive(MASK))
-                        : inText(field.getValue());
-                shown.ifPresent(field::setValue);
-                hidden |= shown.isPresent() || hide(field.getValue());
-            }
-        } else if (element instanceof JsonArray array) {
-            for (int i = 0; i < array.size(); i++) {
-                var shown = inText(array.get(i));
-                if (shown.isPresent()) {
-                    array.set(i, shown.get());
+        try {
+            // Token by token: a tree would keep only the last of several fields with one name.
+            int depth = 0;
+            do {
+                var token = reader.peek();
+                if (token == JsonToken.BEGIN_OBJECT || token == JsonToken.BEGIN_ARRAY) {
+                    depth++;
+                } else if (token == JsonToken.END_OBJECT || token == JsonToken.END_ARRAY) {
+                    depth--;
                 }
-                hidden |= shown.isPresent() || hide(array.get(i));
+                hidden |= copyToken(reader, writer, level);
+            } while (depth > 0);
+            if (reader.peek() != JsonToken.END_DOCUMENT) {
+                throw new MalformedJsonException("more than one document");
             }
+            return hidden ? Optional.of(shown.toString()) : Optional.empty();
+        } catch (IOException e) {
+            // Other formats begin with a quotation mark too, such as CSV.
+            return hidden || !beginning.group(1).equals("\"") ? Optional.of(MASK) : Optional.empty();
         }
-        return hidden;
+    }
+
+    /// Escapes can spell a name in many ways.
+    private boolean mayNameAField(String text) {
+        return fields.stream().anyMatch(text::contains)
+                || (text.indexOf('\\') >= 0
+                        && (UNICODE_ESCAPE.matcher(text).find()
+                                || fields.stream().anyMatch(SHORT_ESCAPE.asPredicate())));
+    }
+
+    /// @return whether it has hidden anything
+    private boolean copyToken(JsonReader reader, JsonWriter writer, int level) throws IOException {
+        switch (reader.peek()) {
+            case NAME -> {
+                var name = reader.nextName();
+                writer.name(name);
+                if (fields.contains(name)) {
+                    reader.skipValue();
+                    writer.value(MASK);
+                    return true;
+                }
+            }
+            case STRING -> {
+                var text = reader.nextString();
+                var masked = masked(text, level + 1);
+                writer.value(masked.orElse(text));
+                return masked.isPresent();
+            }
+            case BEGIN_OBJECT -> {
+                reader.beginObject();
+                writer.beginObject();
+            }
+            case END_OBJECT -> {
+                reader.endObject();
+                writer.endObject();
+            }
+            case BEGIN_ARRAY -> {
+                reader.beginArray();
+                writer.beginArray();
+            }
+            case END_ARRAY -> {
+                reader.endArray();
+                writer.endArray();
+            }
+            case NULL -> {
+                reader.nextNull();
+                writer.nullValue();
+            }
+            case NUMBER -> writer.jsonValue(reader.nextString());
+            case BOOLEAN -> writer.value(reader.nextBoolean());
+            case END_DOCUMENT -> throw new EOFException();
+        }
+        return false;
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.v1.ConsumedRecord;
@@ -54,9 +55,33 @@ class MasksTest {
                 "iban=AT61|iban=AT61",
                 "{\"iban\":1}{\"iban\":2}|•••",
                 "{\"iban\":1|•••",
+                // A later field with the same name does not cover an earlier one.
+                "{\"to\":{\"iban\":\"AT61\"},\"to\":1}|{\"to\":{\"iban\":\"•••\"},\"to\":1}",
+                "` \"{\\\"iban\\\":1}\"`|\"{\\\"iban\\\":\\\"•••\\\"}\"",
+                "\"{\\\"iban\\\":1}\" and more|•••",
+                "{\"iban\":0,\"a\":[1.10,-0,1e400,true,null]}|{\"iban\":\"•••\",\"a\":[1.10,-0,1e400,true,null]}",
             })
     void fieldsOfJsonAreHidden(String value, String shown) {
         assertEquals(shown, shown(value));
+    }
+
+    @Test
+    void aLogLineWithABackslashIsNotHidden() {
+        var line = "[INFO] opened C:\\temp";
+        var fetched = fetched(ConsumedRecord.newBuilder().setValue(ByteString.copyFromUtf8(line)));
+        assertEquals(fetched, new Masks(Set.of("iban")).of(fetched));
+    }
+
+    /// Each level costs a pass over the value and a frame of the stack.
+    @Test
+    void jsonInTooManyTextsIsHidden() {
+        var value = "{\"iban\":\"AT61\",\"innermost\":1}";
+        for (int level = 0; level < 300; level++) {
+            var escaped = value.replace("\\", "\\u005c").replace("\"", "\\u0022");
+            value = "[".repeat(200) + "\"" + escaped + "\"" + "]".repeat(200);
+        }
+        var shown = shown(value);
+        assertTrue(shown.contains("•••") && !shown.contains("AT61") && !shown.contains("innermost"));
     }
 
     /// As serializers write it that use a schema registry: a zero byte and the schema's number come first.
