@@ -82,6 +82,13 @@ await browse(address, async (page, complaints) => {
   await append([{value: 'after the restart'}]);
   await page.getByText('after the restart').waitFor();
 
+  // The leader changes.
+  await page.route('**/search', route => route.fulfill({status: 400, contentType: 'application/json',
+    body: JSON.stringify({error: {reason: 'NOT_LEADER', message: 'another broker leads'}})}), {times: 1});
+  await page.getByText('another broker leads').waitFor();
+  await append([{value: 'after the election'}]);
+  await page.getByText('after the election').waitFor();
+
   // Much more comes than anybody can read. The newest is there all the same, and the broker is not asked all the time.
   let searches = 0;
   page.on('request', request => { searches += request.url().endsWith('/search') ? 1 : 0; });

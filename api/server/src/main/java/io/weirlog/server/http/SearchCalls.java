@@ -140,14 +140,10 @@ final class SearchCalls {
     private Beginnings newest(String topic, SortedSet<Integer> partitions, int records) throws HttpRefusal {
         long each = Math.clamp(NEWEST_SEARCHED / partitions.size(), 1, records);
         var starts = listed(topic, partitions, earliest()).positions;
-        var ends = listed(topic, partitions, latest()).positions;
-        // The search finds out by itself what is wrong with the others.
-        var positions = new TreeMap<Integer, Long>();
-        for (var partition : partitions) {
-            long start = starts.getOrDefault(partition, 0L);
-            positions.put(partition, Math.max(start, ends.getOrDefault(partition, start) - each));
-        }
-        return new Beginnings(positions);
+        // A partition whose end is unknown gets no position: its oldest records would pass for new ones.
+        var ends = listed(topic, partitions, latest());
+        ends.positions.replaceAll((partition, end) -> Math.max(starts.getOrDefault(partition, 0L), end - each));
+        return ends;
     }
 
     private Beginnings beginnings(String topic, SortedSet<Integer> partitions, String from) throws HttpRefusal {

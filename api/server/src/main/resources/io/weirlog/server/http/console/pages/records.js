@@ -31,6 +31,15 @@ function fitting(records) {
   return records.slice(0, end < 0 ? KEPT : Math.min(KEPT, Math.max(1, end)));
 }
 
+/** The errors of partitions in which a search could not begin: going on from this answer leaves them out. */
+function unplaced({errors = {}, next}) {
+  const placed = new Set(next.split(',').map(position => position.split(':')[0]));
+  return Object.fromEntries(Object.entries(errors).filter(([partition]) => !placed.has(partition)));
+}
+
+/** A broker that restarts is there again soon, and so is a leader that changes. */
+const mayPass = error => !(error.status >= 400 && error.status < 500) || error.status === 429 || error.reason === 'NOT_LEADER';
+
 /** Until somebody looks at the page, after a moment at least. */
 const pause = () => new Promise(over => {
   setTimeout(() => document.visibilityState === 'visible' ? over()
@@ -115,10 +124,12 @@ export class Records extends Component {
         if (!end && records.length >= PAGE) {
           this.next = undefined; // More comes than anybody can read: on with the newest.
         }
+        if (Object.keys(this.unplaced).length > 0) {
+          this.next = undefined; // Until all partitions have a leader again.
+        }
         this.setState({error: undefined});
       } catch (error) {
-        // A broker that restarts is there again soon.
-        if (signal.aborted || (error.status >= 400 && error.status < 500 && error.status !== 429)) {
+        if (signal.aborted || !mayPass(error)) {
           throw error;
         }
         this.setState({error});
@@ -134,6 +145,9 @@ export class Records extends Component {
   async ask(signal) {
     const {from, partitions, ...filter} = this.asked;
     const answer = await search(this.props.topic.name, {...filter, ...this.next ? {next: this.next} : {from, partitions}}, signal);
+    if (!this.next) {
+      this.unplaced = unplaced(answer);
+    }
     this.next = answer.next;
     this.setState(state => this.with(answer, state));
     return answer;
@@ -146,7 +160,8 @@ export class Records extends Component {
     return {
       records: this.asked.from === 'newest' ? fitting([...found.reverse(), ...records])
         : fitting([...records, ...found].reverse()).reverse(),
-      end: answer.at_end, scanned: scanned + answer.scanned_records, unread: Object.entries(answer.errors ?? {}),
+      end: answer.at_end, scanned: scanned + answer.scanned_records,
+      unread: Object.entries({...this.unplaced, ...answer.errors}),
       leftOut: answer.left_out_partitions ?? leftOut,
     };
   }

@@ -92,7 +92,8 @@ class Configs extends Component {
 }
 
 const body = (tab, topic, reload) => ({
-  records: () => servesRecords() ? h(Records, {topic}) : div({class: 'notice'},
+  // A topic that is deleted and created again has other records at the same offsets.
+  records: () => servesRecords() ? h(Records, {topic, key: topic.topic_id}) : div({class: 'notice'},
     'This broker shows no records over HTTP: ', code('http.records.enable'), ' is false.'),
   partitions: () => h(Partitions, {topic, reload}),
   configs: () => h(Configs, {topic, reload}),

@@ -1,0 +1,87 @@
+package io.weirlog.server;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.Replicas;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the console's calls answer while another node is away. Each of two brokers has one partition of `orders`.
+@Timeout(120)
+class OutagesOverHttpTest {
+    private static final int CONTROLLER = 1;
+    private static final int BROKER = 2;
+
+    private final HttpClient client = HttpClient.newHttpClient();
+    private TestCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        cluster = new TestCluster(folder, 2, 1)
+                .with(ConfigKeys.HTTP_PORT, "0")
+                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true");
+        cluster.start(CONTROLLER, BROKER);
+        var _ = cluster.node(CONTROLLER)
+                .admin()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName("orders")
+                        .addReplicas(Replicas.newBuilder().addBrokerIds(CONTROLLER))
+                        .addReplicas(Replicas.newBuilder().addBrokerIds(BROKER))
+                        .build());
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        client.close();
+    }
+
+    private JsonObject get(int node, String path) throws Exception {
+        var port = cluster.node(node).node.httpPort().orElseThrow();
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .timeout(Duration.ofSeconds(30))
+                .build();
+        var response = client.send(request, BodyHandlers.ofString());
+        assertEquals(200, response.statusCode(), response::body);
+        return JsonParser.parseString(response.body()).getAsJsonObject();
+    }
+
+    /// From offset 0 on, the oldest records of the partition would pass for new ones when its leader is back.
+    @Test
+    void aSearchOfTheNewestInventsNoPositionForAPartitionWithoutALeader() throws Exception {
+        cluster.stop(BROKER);
+        var newest = get(CONTROLLER, "/v1/topics/orders/search");
+        assertEquals("0:0", newest.get("next").getAsString());
+        assertEquals(Set.of("1"), newest.getAsJsonObject("errors").keySet());
+    }
+
+    @Test
+    void explainSaysThatTheControllersAreAway() throws Exception {
+        cluster.stop(CONTROLLER);
+        for (var subject : List.of("cluster", "broker/" + BROKER)) {
+            await("a finding about the controllers", () -> {
+                var findings = get(BROKER, "/v1/explain/" + subject).get("findings");
+                return findings.toString().contains("NO_ACTIVE_CONTROLLER");
+            });
+        }
+        var summary = get(BROKER, "/v1/explain/broker/" + BROKER).get("summary").getAsString();
+        assertTrue(summary.contains("should not be stopped"), summary);
+    }
+}
