@@ -235,6 +235,20 @@ await browse(address, async (page, complaints) => {
   await press('Log in');
   await page.getByRole('heading', {level: 1, name: 'Topics'}).waitFor();
   assert.ok(shown.includes('Basic ' + Buffer.from('ann:pässword').toString('base64')));
+
+  // The login expires between the plan and the deed. The dialog makes way for a new login, and keeps its entries.
+  await press('Create a topic');
+  await dialog.getByLabel('Name').fill('late');
+  await press('Show the plan', dialog);
+  await dialog.getByText(/is created with/).waitFor();
+  await page.route('**/CreateTopic', route => route.fulfill({status: 401, contentType: 'application/json',
+    body: JSON.stringify({error: {code: 'UNAUTHENTICATED', message: 'the token has expired'}})}), {times: 1});
+  await press('Create it', dialog);
+  await dialog.waitFor({state: 'detached'});
+  await page.getByLabel('Or a token').fill('wlt_secret');
+  await press('Log in');
+  await dialog.getByRole('button', {name: 'Show the plan'}).waitFor();
+  await act({}, /is created with/, 'Create it', /late is there/, 'create-after-a-login');
   await press('Log out');
   await page.getByRole('heading', {level: 1, name: 'Log in'}).waitFor();
 

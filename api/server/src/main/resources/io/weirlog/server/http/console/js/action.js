@@ -30,10 +30,24 @@ class Action extends Component {
     }
   }
 
-  componentDidUpdate(_, {step}) {
+  componentDidUpdate({suspended}, {step}) {
+    if (suspended && !this.props.suspended) {
+      this.resume();
+    }
     // What had the focus has gone with the former step.
     if (step !== this.state.step && ['planned', 'done'].includes(this.state.step)) {
-      this.read.focus();
+      this.read?.focus();
+    }
+  }
+
+  /** After a new login the entries are still there. The plan is made again: time has passed, and rights may differ. */
+  resume() {
+    this.element.showModal();
+    if (['asking', 'planned'].includes(this.state.step)) {
+      this.setState({step: 'asking', plan: undefined, error: undefined});
+      if (!this.props.fields) {
+        this.plan();
+      }
     }
   }
 
@@ -92,12 +106,12 @@ class Action extends Component {
   }
 
   render(props, state) {
-    return dialog({ref: element => { this.element = element; }, 'aria-label': props.title, onClose: props.close},
+    return !props.suspended && dialog({ref: element => { this.element = element; }, 'aria-label': props.title, onClose: props.close},
       form({onSubmit: this.submit, method: 'dialog'}, h2(props.title), this.body(props, state), this.buttons(props, state)));
   }
 }
 
-/** Shows the one that is open. */
+/** Shows the one that is open. suspended: while the page asks for a login, which a dialog would cover */
 export class Actions extends Component {
   state = {};
 
@@ -105,8 +119,8 @@ export class Actions extends Component {
     opened = action => this.setState({action, number: (this.state.number ?? 0) + 1});
   }
 
-  render(_, {action, number}) {
-    return action && h(Action, {...action, key: number, close: () => this.setState({action: undefined})});
+  render({suspended}, {action, number}) {
+    return action && h(Action, {...action, suspended, key: number, close: () => this.setState({action: undefined})});
   }
 }
 

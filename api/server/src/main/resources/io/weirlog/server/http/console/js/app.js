@@ -106,7 +106,7 @@ class App extends Component {
         button({type: 'button', class: 'scheme', onClick: () => scheme(isDark() ? 'light' : 'dark')},
           span({'aria-hidden': 'true'}, '◐'), span({class: 'hidden'}, 'Light or dark'))),
       main({tabIndex: -1}, this.content(page, state)),
-      h(Actions), h(Keys));
+      h(Actions, {suspended: state.stranger}), h(Keys));
   }
 }
 
