@@ -177,6 +177,16 @@ await browse(address, async (page, complaints) => {
     headers: {'Content-Type': 'application/json'}, body: JSON.stringify({transactional_id: 'payments'})}));
   await page.getByText('payments').waitFor();
   await photo('transactions');
+  await page.evaluate(async () => {
+    const call = (name, request) => fetch('../v1/' + name, {method: 'POST', headers: {'Content-Type': 'application/json'},
+      body: JSON.stringify(request)}).then(answer => answer.json());
+    const {producer_id, producer_epoch} = await call('TransactionService/InitTransactions', {transactional_id: 'payments'});
+    await call('GroupsService/CommitOffsets', {group_id: 'paying', offsets: [{topic: 'orders', next_offset: '0'}],
+      transaction: {transactional_id: 'payments', producer_id, producer_epoch}});
+  });
+  await press('Abort');
+  await act({}, /stays invisible/, 'Abort it', /is being aborted/, 'abort-a-transaction');
+  await page.getByRole('cell', {name: 'aborted', exact: true}).waitFor();
 
   await go('clients', 'Clients');
   await page.getByRole('cell', {name: 'gRPC'}).first().waitFor();

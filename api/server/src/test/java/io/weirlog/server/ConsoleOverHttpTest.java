@@ -215,6 +215,27 @@ class ConsoleOverHttpTest {
         assertRefused(400, "nxet", post(1, "/v1/topics/orders/search", "{\"nxet\": \"0:0\"}"));
     }
 
+    /// As the test in the browser opens one, to press "Abort".
+    @Test
+    void anOpenTransactionIsAborted() throws Exception {
+        var id = "{\"transactional_id\": \"payments\"}";
+        var transaction = ok(post(1, "/v1/TransactionService/InitTransactions", id));
+        transaction.remove("coordinator");
+        transaction.addProperty("transactional_id", "payments");
+        ok(post(1, "/v1/GroupsService/CommitOffsets", """
+            {"group_id": "paying", "offsets": [{"topic": "orders", "next_offset": "0"}], "transaction": %s}\
+            """.formatted(transaction)));
+        var open = ok(post(1, "/v1/TransactionService/ListTransactions", "{}"));
+        assertEquals(List.of("TRANSACTION_STATE_OPEN"), texts(open, "transactions", "state"));
+        assertEquals(
+                List.of("TRANSACTION_OPEN"), texts(ok(get(1, "/v1/explain/transaction/payments")), "findings", "kind"));
+        ok(post(1, "/v1/TransactionService/AbortTransaction", id));
+        await("the transaction to be aborted", () -> {
+            var listed = ok(post(1, "/v1/TransactionService/ListTransactions", "{}"));
+            return texts(listed, "transactions", "state").equals(List.of("TRANSACTION_STATE_ABORTED"));
+        });
+    }
+
     private void write(String topic, int partition, String value) throws Exception {
         ok(post(
                 1,
