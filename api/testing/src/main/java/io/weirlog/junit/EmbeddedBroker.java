@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// A cluster of one broker in this process, for tests. It has free ports of the loopback interface, and a temporary
@@ -24,6 +25,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     private final EmbeddedNode node;
     private final WeirlogClient client;
     private final AtomicInteger topicsCreated = new AtomicInteger();
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     private EmbeddedBroker(EmbeddedNode node) {
         this.node = node;
@@ -102,9 +104,12 @@ public final class EmbeddedBroker implements AutoCloseable {
         return records;
     }
 
-    /// Stops the broker and deletes its data.
+    /// Stops the broker and deletes its data. Further calls do nothing.
     @Override
     public void close() {
+        if (closed.getAndSet(true)) {
+            return;
+        }
         try {
             client.close();
         } finally {

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.NewTopic;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -103,6 +106,41 @@ class EmbeddedBrokerTest {
                 assertThrows(IllegalArgumentException.class, () -> EmbeddedBroker.start(Map.of("num.partitons", "5")));
         assertTrue(wrong.toString().contains("did you mean num.partitions?"), wrong::toString);
         assertEquals(List.of(), folders());
+    }
+
+    /// A test may stop the broker early, to see what its program does without one.
+    @Test
+    void mayBeClosedTwice() {
+        var broker = EmbeddedBroker.start();
+        broker.close();
+        broker.close();
+    }
+
+    @Test
+    void givesBackThreadsAndFolderWhetherItStartsOrNot() throws Exception {
+        // Libraries start threads that they share among all brokers of a process.
+        useABroker();
+        var before = Set.copyOf(Thread.getAllStackTraces().keySet());
+        useABroker();
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            for (var key : List.of("client.port", "kafka.port")) {
+                var settings = Map.of(key, Integer.toString(taken.getLocalPort()));
+                assertThrows(IllegalStateException.class, () -> EmbeddedBroker.start(settings));
+            }
+        }
+        assertEquals(List.of(), folders());
+        for (var thread : Thread.getAllStackTraces().keySet()) {
+            if (!before.contains(thread) && thread.getName().startsWith("weirlog")) {
+                thread.join(START_MAX.toMillis());
+                assertFalse(thread.isAlive(), thread::getName);
+            }
+        }
+    }
+
+    private static void useABroker() {
+        try (var broker = EmbeddedBroker.start()) {
+            assertEquals(List.of(), broker.awaitRecords(broker.createTopic(1), 0));
+        }
     }
 
     /// Somebody whose tests run on Java 17 must not have to guess from a class file's version.
