@@ -2,7 +2,10 @@ package io.weirlog.junit;
 
 import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.WeirlogClient;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,8 +40,9 @@ public final class WeirlogExtension
     /// the broker of the class around it, and several classes may inherit one field.
     private final Set<String> users = new HashSet<>();
 
-    /// By the unique id of the method, or of the class where a parameter belongs to all its methods.
-    private final Map<String, String> topics = new HashMap<>();
+    /// By the unique id of the method, or of the class where a parameter belongs to all its methods. In the order of
+    /// the parameters.
+    private final Map<String, List<String>> topics = new HashMap<>();
 
     private Optional<EmbeddedBroker> broker = Optional.empty();
 
@@ -140,15 +144,32 @@ public final class WeirlogExtension
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        if (parameter.getDeclaringExecutable() instanceof Constructor) {
+            // With one instance for the class, this comes before `beforeAll`, and no `afterAll` follows if the
+            // constructor fails. JUnit closes its store in any case, from 5.13 on.
+            begin(context);
+            AutoCloseable ending = () -> end(context);
+            context.getStore(ExtensionContext.Namespace.create(this)).put(context.getUniqueId(), ending);
+        }
         var type = parameter.getParameter().getType();
         if (type == EmbeddedBroker.class) {
             return broker();
         }
-        return type == WeirlogClient.class ? client() : topic(context);
+        return type == WeirlogClient.class ? client() : topic(topicsBefore(parameter), context);
     }
 
-    private synchronized String topic(ExtensionContext context) {
-        return topics.computeIfAbsent(context.getUniqueId(), id -> broker().createTopic(topicPrefix(context), 1));
+    private static int topicsBefore(ParameterContext parameter) {
+        return (int) Arrays.stream(parameter.getDeclaringExecutable().getParameters(), 0, parameter.getIndex())
+                .filter(earlier -> earlier.isAnnotationPresent(TestTopic.class))
+                .count();
+    }
+
+    private synchronized String topic(int index, ExtensionContext context) {
+        var created = topics.computeIfAbsent(context.getUniqueId(), id -> new ArrayList<>());
+        while (created.size() <= index) {
+            created.add(broker().createTopic(topicPrefix(context), 1));
+        }
+        return created.get(index);
     }
 
     /// The method's name as far as a topic may have it.

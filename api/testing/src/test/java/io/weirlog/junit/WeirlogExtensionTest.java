@@ -1,6 +1,7 @@
 package io.weirlog.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -99,6 +101,49 @@ class WeirlogExtensionTest {
     void aFieldOfTheInstanceIsForOneMethod() throws IOException {
         run(2, WithBrokerOfTheMethod.class);
         assertEquals(2, brokers(WithBrokerOfTheMethod.class).size());
+    }
+
+    @Test
+    void eachParameterHasATopicOfItsOwn() throws IOException {
+        run(1, WithTwoTopics.class);
+    }
+
+    /// JUnit creates its one instance before it calls `beforeAll`.
+    @Test
+    void aClassWithOneInstanceGetsTheBrokerInItsConstructor() throws IOException {
+        run(1, WithOneInstance.class);
+    }
+
+    @ExtendWith(WeirlogExtension.class)
+    static class WithTwoTopics {
+        private List<String> topicsBefore = List.of();
+
+        @BeforeEach
+        void remember(@TestTopic String orders, @TestTopic String invoices) {
+            topicsBefore = List.of(orders, invoices);
+        }
+
+        @Test
+        void copies(EmbeddedBroker broker, @TestTopic String orders, @TestTopic String invoices) {
+            assertNotEquals(orders, invoices);
+            assertEquals(topicsBefore, List.of(orders, invoices));
+            saw(this, broker, invoices);
+        }
+    }
+
+    @ExtendWith(WeirlogExtension.class)
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    static class WithOneInstance {
+        private final EmbeddedBroker broker;
+
+        WithOneInstance(EmbeddedBroker broker) {
+            this.broker = broker;
+        }
+
+        @Test
+        void runs(@TestTopic String topic) {
+            saw(this, broker, topic);
+        }
     }
 
     static class WithField {
