@@ -3,6 +3,10 @@
 # One item fetches /metrics, and all others take their values out of that. Triggers are the alerts for Prometheus
 # (deploy/alerts), of which their tag `alert` names the one. What all nodes tell of their cluster alike is a problem of
 # the node with the active controller only, so that it comes once.
+#
+# A metric may be absent. A node that is only a controller has none of a broker's: those items stay without a value. A
+# lag disappears when another broker takes over: it becomes 0, since a trigger recovers only when a value arrives.
+# Commands in descriptions contain no group's name, because Zabbix cannot quote it for a shell.
 zabbix_export:
   version: '6.0'
   groups:
@@ -343,6 +347,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_request_memory_bytes', function, 'sum']
+              error_handler: DISCARD_VALUE
           tags: [{tag: component, value: memory}]
         - uuid: 966dd89dd1094d259c2247c64cf89a9b
           name: 'Replicas here'
@@ -354,6 +359,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_partitions', value, '']
+              error_handler: DISCARD_VALUE
           tags: [{tag: component, value: partitions}]
         - uuid: 3a8a5358e4fb477f86f35025ba14740f
           name: 'Partitions led here'
@@ -365,6 +371,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_partitions_leading', value, '']
+              error_handler: DISCARD_VALUE
           tags: [{tag: component, value: partitions}]
         - uuid: 7a7ab6a46241425f81a49e2860a52828
           name: 'Replicas out of service'
@@ -376,6 +383,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_partitions_failed', value, '']
+              error_handler: DISCARD_VALUE
           tags: [{tag: component, value: partitions}]
           triggers:
             - uuid: dea64e64b22d4b61a3cc497865c18f6b
@@ -394,6 +402,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_partitions_under_min_isr', value, '']
+              error_handler: DISCARD_VALUE
           tags: [{tag: component, value: partitions}]
           triggers:
             - uuid: af1e9459e7f041c581557d5ed587f3a8
@@ -412,6 +421,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_recovery_partitions_remaining', value, '']
+              error_handler: DISCARD_VALUE
           tags: [{tag: component, value: partitions}]
           triggers:
             - uuid: 715cd217bb3f43d78306513545aa8efa
@@ -430,6 +440,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_replication_isr_shrinks_total', value, '']
+              error_handler: DISCARD_VALUE
             - {type: SIMPLE_CHANGE, parameters: ['']}
           tags: [{tag: component, value: replication}]
           triggers:
@@ -471,6 +482,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_replication_watermark_latency_seconds_count', function, 'sum']
+              error_handler: DISCARD_VALUE
             - {type: CHANGE_PER_SECOND, parameters: ['']}
           tags: [{tag: component, value: replication}]
         - uuid: 2856e0e7c8704646897e09fd37ae3a6d
@@ -484,6 +496,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_replication_watermark_latency_seconds_bucket{le="2.0"}', function, 'sum']
+              error_handler: DISCARD_VALUE
             - {type: CHANGE_PER_SECOND, parameters: ['']}
           tags: [{tag: component, value: replication}]
           triggers:
@@ -583,6 +596,7 @@ zabbix_export:
           preprocessing:
             - type: PROMETHEUS_PATTERN
               parameters: ['weirlog_log_cleaner_uncleanable_logs', value, '']
+              error_handler: DISCARD_VALUE
           tags: [{tag: component, value: disks}]
           triggers:
             - uuid: 0001c2f18e2c416fad54e8763d6ffb18
@@ -697,7 +711,8 @@ zabbix_export:
               preprocessing:
                 - type: PROMETHEUS_PATTERN
                   parameters: ['weirlog_replication_lag_records{follower="{#FOLLOWER}"}', value, '']
-                  error_handler: DISCARD_VALUE
+                  error_handler: CUSTOM_VALUE
+                  error_handler_params: '0'
               tags: [{tag: component, value: replication}]
             - uuid: ad93fae572a442549bc4daef98e87590
               name: 'Broker {#FOLLOWER}: behind for'
@@ -710,14 +725,15 @@ zabbix_export:
               preprocessing:
                 - type: PROMETHEUS_PATTERN
                   parameters: ['weirlog_replication_lag_seconds{follower="{#FOLLOWER}"}', value, '']
-                  error_handler: DISCARD_VALUE
+                  error_handler: CUSTOM_VALUE
+                  error_handler_params: '0'
               tags: [{tag: component, value: replication}]
               trigger_prototypes:
                 - uuid: af7dc7ed6e9c4facb76f11d93e45f168
                   name: 'Weirlog: broker {#FOLLOWER} has been behind this one for more than 10 s'
                   expression: 'min(/Weirlog by HTTP/weirlog.follower.lag.seconds[{#FOLLOWER}],5m)>10'
                   priority: WARNING
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogreplicationlag'
+                  description: 'To see the cause: weirlog explain broker {#FOLLOWER}. What to do: docs/metrics.md#weirlogreplicationlag'
                   tags: [{tag: alert, value: WeirlogReplicationLag}]
         - uuid: 4f9a68800425456d8af592806cb327b3
           name: 'Topics'
@@ -778,7 +794,8 @@ zabbix_export:
               preprocessing:
                 - type: PROMETHEUS_PATTERN
                   parameters: ['weirlog_group_lag_records{group="{#GROUP}"}', function, 'sum']
-                  error_handler: DISCARD_VALUE
+                  error_handler: CUSTOM_VALUE
+                  error_handler_params: '0'
               tags: [{tag: component, value: groups}]
             - uuid: 92a355a111cd449bbe1fe79844b3ec0f
               name: 'Group {#GROUP}: behind for'
@@ -791,12 +808,13 @@ zabbix_export:
               preprocessing:
                 - type: PROMETHEUS_PATTERN
                   parameters: ['weirlog_group_lag_seconds{group="{#GROUP}"}', function, 'max']
-                  error_handler: DISCARD_VALUE
+                  error_handler: CUSTOM_VALUE
+                  error_handler_params: '0'
               tags: [{tag: component, value: groups}]
               trigger_prototypes:
                 - uuid: 04c45fcc95ee4cbbac63ec618a2b3841
                   name: 'Weirlog: group {#GROUP} leaves records unread for too long'
                   expression: 'min(/Weirlog by HTTP/weirlog.group.lag.seconds[{#GROUP}],15m)>{$WEIRLOG.GROUP.LAG.MAX}'
                   priority: WARNING
-                  description: 'Its members are too slow, stuck or gone. To see the cause: weirlog explain group {#GROUP}. What to do: docs/metrics.md#weirloggrouplag'
+                  description: 'Its members are too slow, stuck or gone. To see the cause: weirlog explain group NAME. What to do: docs/metrics.md#weirloggrouplag'
                   tags: [{tag: alert, value: WeirlogGroupLag}]

@@ -60,6 +60,32 @@ class ZabbixTest {
         assertEquals(alerts, triggers);
     }
 
+    private static List<JsonObject> stepsThatRead(String metrics) {
+        var steps = objectsWith("parameters").stream()
+                .filter(step -> Documents.string(step, "type").equals("PROMETHEUS_PATTERN"))
+                .filter(step -> Documents.strings(step, "parameters").getFirst().matches(metrics))
+                .toList();
+        assertTrue(steps.size() > 1, metrics);
+        return steps;
+    }
+
+    /// Without a handler, Zabbix reports such an item as unsupported on a node that is only a controller.
+    @Test
+    void metricsOfBrokersMayBeAbsent() {
+        for (var step : stepsThatRead("weirlog_(?!cluster_|version|data_directory_).*")) {
+            assertTrue(step.has("error_handler"), step::toString);
+        }
+    }
+
+    /// A trigger that gets no more values would report its problem until the item is deleted.
+    @Test
+    void aLagThatIsGoneIsZero() {
+        for (var step : stepsThatRead("weirlog_(replication|group)_lag_.*")) {
+            assertEquals("CUSTOM_VALUE", Documents.string(step, "error_handler"), step::toString);
+            assertEquals("0", Documents.string(step, "error_handler_params"), step::toString);
+        }
+    }
+
     /// Zabbix knows things by their ids when a newer template is imported.
     @Test
     void eachIdIsThereOnce() {
