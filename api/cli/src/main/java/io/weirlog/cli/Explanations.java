@@ -20,7 +20,7 @@ final class Explanations {
         var lines = new ArrayList<String>();
         lines.add(ErrorLines.oneLine(explanation.summary()));
         if (explanation.findings().isEmpty()) {
-            lines.add("nothing was found that stands against it");
+            lines.add("no problems found");
         }
         for (var finding : explanation.findings()) {
             lines.add("");

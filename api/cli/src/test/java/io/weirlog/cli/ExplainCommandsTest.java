@@ -56,7 +56,7 @@ class ExplainCommandsTest {
         assertEquals(
                 List.of(
                         "orders-0 is led by broker 1; 1 of 1 replica in sync",
-                        "nothing was found that stands against it"),
+                        "no problems found"),
                 done("explain partition orders 0"));
         assertEquals(
                 "topic orders has 2 partitions: 2 with a leader, 2 with all replicas in sync",

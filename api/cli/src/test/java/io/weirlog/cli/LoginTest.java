@@ -151,7 +151,7 @@ class LoginTest {
         assertEquals(
                 List.of(
                         "it is allowed: admin may do everything (auth.super.users)",
-                        "nothing was found that stands against it"),
+                        "no problems found"),
                 done("explain user admin --write orders", login));
         done("acl add admin --operation alter:cluster", login);
         // They can change rules afterwards, so nobody asks whether they mean it.

@@ -34,8 +34,8 @@ function held(topics = []) {
 const memberColumns = [
   {title: 'Member', cell: one => one.instance_id || one.subscription?.client_id || one.member_id},
   {title: 'Holds', cell: one => held(one.assigned), class: 'text'},
-  {title: 'Gives up', cell: one => one.revoking?.length ? span({class: 'tag warn'}, held(one.revoking)) : '', wide: true},
-  {title: 'Heard of', cell: one => duration(seconds(one.silent_for) ?? 0) + ' ago', number: true, wide: true},
+  {title: 'Releasing', cell: one => one.revoking?.length ? span({class: 'tag warn'}, held(one.revoking)) : '', wide: true},
+  {title: 'Last contact', cell: one => duration(seconds(one.silent_for) ?? 0) + ' ago', number: true, wide: true},
   {title: 'Id', cell: one => span({class: 'faint'}, one.member_id), wide: true, class: 'path'},
 ];
 
