@@ -82,6 +82,13 @@ await browse(address, async (page, complaints) => {
   await append([{value: 'after the restart'}]);
   await page.getByText('after the restart').waitFor();
 
+  // The leader changes.
+  await page.route('**/search', route => route.fulfill({status: 400, contentType: 'application/json',
+    body: JSON.stringify({error: {reason: 'NOT_LEADER', message: 'another broker leads'}})}), {times: 1});
+  await page.getByText('another broker leads').waitFor();
+  await append([{value: 'after the election'}]);
+  await page.getByText('after the election').waitFor();
+
   // Much more comes than anybody can read. The newest is there all the same, and the broker is not asked all the time.
   let searches = 0;
   page.on('request', request => { searches += request.url().endsWith('/search') ? 1 : 0; });
@@ -170,6 +177,16 @@ await browse(address, async (page, complaints) => {
     headers: {'Content-Type': 'application/json'}, body: JSON.stringify({transactional_id: 'payments'})}));
   await page.getByText('payments').waitFor();
   await photo('transactions');
+  await page.evaluate(async () => {
+    const call = (name, request) => fetch('../v1/' + name, {method: 'POST', headers: {'Content-Type': 'application/json'},
+      body: JSON.stringify(request)}).then(answer => answer.json());
+    const {producer_id, producer_epoch} = await call('TransactionService/InitTransactions', {transactional_id: 'payments'});
+    await call('GroupsService/CommitOffsets', {group_id: 'paying', offsets: [{topic: 'orders', next_offset: '0'}],
+      transaction: {transactional_id: 'payments', producer_id, producer_epoch}});
+  });
+  await press('Abort');
+  await act({}, /stays invisible/, 'Abort it', /is being aborted/, 'abort-a-transaction');
+  await page.getByRole('cell', {name: 'aborted', exact: true}).waitFor();
 
   await go('clients', 'Clients');
   await page.getByRole('cell', {name: 'gRPC'}).first().waitFor();
@@ -228,6 +245,20 @@ await browse(address, async (page, complaints) => {
   await press('Log in');
   await page.getByRole('heading', {level: 1, name: 'Topics'}).waitFor();
   assert.ok(shown.includes('Basic ' + Buffer.from('ann:pässword').toString('base64')));
+
+  // The login expires between the plan and the deed. The dialog makes way for a new login, and keeps its entries.
+  await press('Create a topic');
+  await dialog.getByLabel('Name').fill('late');
+  await press('Show the plan', dialog);
+  await dialog.getByText(/is created with/).waitFor();
+  await page.route('**/CreateTopic', route => route.fulfill({status: 401, contentType: 'application/json',
+    body: JSON.stringify({error: {code: 'UNAUTHENTICATED', message: 'the token has expired'}})}), {times: 1});
+  await press('Create it', dialog);
+  await dialog.waitFor({state: 'detached'});
+  await page.getByLabel('Or a token').fill('wlt_secret');
+  await press('Log in');
+  await dialog.getByRole('button', {name: 'Show the plan'}).waitFor();
+  await act({}, /is created with/, 'Create it', /late is there/, 'create-after-a-login');
   await press('Log out');
   await page.getByRole('heading', {level: 1, name: 'Log in'}).waitFor();
 
