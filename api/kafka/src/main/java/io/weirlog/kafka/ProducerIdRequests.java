@@ -21,7 +21,7 @@ final class ProducerIdRequests {
         if (request.transactionalId() != null) {
             return transactions.init(request, context);
         }
-        return ids.next()
+        return ids.nextFor(context.client())
                 .handle((id, failure) -> Reply.of(
                         failure == null
                                 ? new InitProducerIdResponseData().setProducerId(id)
