@@ -20,5 +20,11 @@ public sealed interface InTransaction permits InTransaction.Part, MarkerAppend {
         /// @return completes on any thread: empty if it is, or why the batch is not to be appended. After
         ///     [AppendRefusal.TransactionUnconfirmed] it is asked again, as long as the append has time
         CompletableFuture<Optional<AppendRefusal>> ask();
+
+        /// The transactional id that the writer names, if the gate must confirm that it has the batch's producer id.
+        /// Empty: any writer may add to a transaction that is open in the partition.
+        default Optional<String> claim() {
+            return Optional.empty();
+        }
     }
 }

@@ -27,6 +27,8 @@ import java.util.function.Consumer;
 ///   +-------+ nobody could tell; or a marker has come meanwhile that may have ended the transaction after the answer
 /// ```
 ///
+/// A batch of an open transaction waits in the same way if its [InTransaction.Gate#claim] is not the confirmed one.
+///
 /// On the owner's thread.
 final class LeaderTransactions {
     private static final int HELD_MAX = 10_000;
@@ -38,7 +40,17 @@ final class LeaderTransactions {
     private final Executor inRole;
     private final Consumer<List<AppendCommand>> appends;
     private final Map<Long, Line> lines = new HashMap<>();
+    /// The confirmed claims, by producer id. Each ends with the marker that the coordinator then owes this partition.
+    private final Map<Long, String> claims = new HashMap<>();
+
     private int held;
+
+    /// An answer holds for the batches of a line that agree in this.
+    private record Subject(short epoch, Optional<String> claim) {
+        static Subject of(AppendCommand command) {
+            return new Subject(header(command).producerEpoch(), claimOf(command));
+        }
+    }
 
     /// The batches of one producer, in their order.
     private static final class Line {
@@ -79,12 +91,15 @@ final class LeaderTransactions {
         switch (transaction) {
             case MarkerAppend marker -> {
                 admitted.admit(command, marker, admission, obstacle);
+                claims.remove(marker.marker().producerId());
                 askAnew(marker);
             }
             case InTransaction.Part _ -> {
                 var line = lines.get(header(command).producerId());
                 if (line != null) {
                     hold(command, line);
+                } else if (obstacle.isEmpty() && hasUnconfirmedClaim(command, admission)) {
+                    hold(command, new Line(header(command).producerId()));
                 } else if (!begins(command, admission)) {
                     admitted.admit(command, admission, obstacle);
                 } else if (obstacle.isPresent()) {
@@ -100,6 +115,20 @@ final class LeaderTransactions {
 
     private static RecordBatch header(AppendCommand command) {
         return RecordBatch.of(command.batch().buffer());
+    }
+
+    private static Optional<String> claimOf(AppendCommand command) {
+        return command.transaction().orElseThrow() instanceof InTransaction.Part(var gate)
+                ? gate.claim()
+                : Optional.empty();
+    }
+
+    /// True for the batch of a stranger, and for the first one that a new leader gets in an open transaction.
+    private boolean hasUnconfirmedClaim(AppendCommand command, ProducerAdmission admission) {
+        var claim = claimOf(command);
+        return claim.isPresent()
+                && !claim.get().equals(claims.get(header(command).producerId()))
+                && admission.isInOpenTransaction(command.batch().buffer());
     }
 
     /// Whether the batch would be the first of its transaction here. That of the next one may come before the marker
@@ -178,10 +207,13 @@ final class LeaderTransactions {
             return;
         }
         var batches = take(line);
-        var epoch = header(batches.getFirst()).producerEpoch();
+        var subject = Subject.of(batches.getFirst());
+        if (refusal.isEmpty()) {
+            subject.claim().ifPresent(claim -> claims.put(line.producerId, claim));
+        }
         List<AppendCommand> next = new ArrayList<>(batches.size());
         for (var command : batches) {
-            if (header(command).producerEpoch() != epoch) {
+            if (!Subject.of(command).equals(subject)) {
                 next.add(command); // Of another transaction: it has a question of its own.
             } else if (refusal.isPresent()) {
                 command.refuse(refusal.get());
@@ -210,7 +242,7 @@ final class LeaderTransactions {
     /// Refuses what has waited too long, and asks again where it is time.
     void expire(long nowNanos) {
         for (var line : List.copyOf(lines.values())) {
-            var epochAsked = header(line.batches.getFirst()).producerEpoch();
+            var asked = Subject.of(line.batches.getFirst());
             line.batches.removeIf(command -> {
                 var over = command.deadlineNanos() - nowNanos <= 0;
                 if (over) {
@@ -222,7 +254,7 @@ final class LeaderTransactions {
             if (line.batches.isEmpty()) {
                 lines.remove(line.producerId);
             } else if (line.againNanos - nowNanos <= 0
-                    || header(line.batches.getFirst()).producerEpoch() != epochAsked) {
+                    || !Subject.of(line.batches.getFirst()).equals(asked)) {
                 ask(line);
             }
         }

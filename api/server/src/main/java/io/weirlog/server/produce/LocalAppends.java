@@ -28,6 +28,7 @@ final class LocalAppends implements AppendRoute {
     private final RequestWatch watch;
     private final OpenTransactions transactions;
     private final RefusedAppends refused;
+    private final boolean exclusiveTransactions;
 
     LocalAppends(
             MetadataFeed metadata,
@@ -41,6 +42,7 @@ final class LocalAppends implements AppendRoute {
         this.watch = surroundings.watch();
         this.transactions = transactions;
         this.refused = surroundings.refused();
+        this.exclusiveTransactions = surroundings.guard().enforces();
     }
 
     @Override
@@ -76,7 +78,7 @@ final class LocalAppends implements AppendRoute {
                             }
                             tell(id, result, outcomes);
                         }),
-                        TransactionGate.of(append, transactions)));
+                        TransactionGate.of(append, transactions, exclusiveTransactions)));
     }
 
     private boolean isOnFullDisk(TopicPartition id) {

@@ -10,16 +10,18 @@ import java.util.concurrent.CompletableFuture;
 /// Asks the transactions' coordinator about the transaction of one batch.
 ///
 /// @param joins see [BatchAppend]
+/// @param exclusive whether only writers that name this transactional id may add to the transaction
 record TransactionGate(
         OpenTransactions transactions,
         String transactionalId,
         long producerId,
         short epoch,
         TopicPartition id,
-        boolean joins)
+        boolean joins,
+        boolean exclusive)
         implements InTransaction.Gate {
     /// What a batch has to do with a transaction; empty if it is in none.
-    static Optional<InTransaction> of(BatchAppend append, OpenTransactions transactions) {
+    static Optional<InTransaction> of(BatchAppend append, OpenTransactions transactions, boolean exclusive) {
         if (append.transactionalId().isEmpty()) {
             return Optional.empty();
         }
@@ -30,7 +32,13 @@ record TransactionGate(
                 header.producerId(),
                 header.producerEpoch(),
                 append.id(),
-                append.joins())));
+                append.joins(),
+                exclusive)));
+    }
+
+    @Override
+    public Optional<String> claim() {
+        return exclusive ? Optional.of(transactionalId) : Optional.empty();
     }
 
     @Override

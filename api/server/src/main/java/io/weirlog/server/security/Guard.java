@@ -47,6 +47,11 @@ public interface Guard {
     /// False with `auth.mode=off` only.
     boolean isOn();
 
+    /// True with `auth.mode=on` only.
+    default boolean enforces() {
+        return false;
+    }
+
     /// @param name of a resource, whether it exists or not: who may not see it must not learn that from the answer
     boolean allows(ClientIdentity client, Operation operation, ResourceType type, String name);
 

@@ -41,8 +41,8 @@ final class RuleGuard implements Guard {
         return true;
     }
 
-    /// False if refusals are only recorded.
-    boolean enforces() {
+    @Override
+    public boolean enforces() {
         return mode == AuthMode.ON;
     }
 

@@ -18,6 +18,6 @@ public final class GatePort {
             TopicPartition partition,
             boolean joins) {
         return new InTransaction.Part(
-                new TransactionGate(transactions, transactionalId, producerId, epoch, partition, joins));
+                new TransactionGate(transactions, transactionalId, producerId, epoch, partition, joins, false));
     }
 }
