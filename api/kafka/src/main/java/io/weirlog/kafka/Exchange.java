@@ -103,7 +103,7 @@ final class Exchange {
         var api = apis.find(header.requestApiKey())
                 .orElseThrow(() -> new InvalidRequestException(
                         "it asks for the API " + name(header.requestApiKey()) + ", which is not served"));
-        session.admit(api.key());
+        session.admit(api.key(), apis.guard());
         if (api.serves(version)) {
             try {
                 header.read(new CountedReader(bytes), api.key().requestHeaderVersion(version));

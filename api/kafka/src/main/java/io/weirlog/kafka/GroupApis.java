@@ -1,6 +1,7 @@
 package io.weirlog.kafka;
 
 import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.security.Guard;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class GroupApis {
     private GroupApis() {}
 
-    static List<ServedApi<?>> rows(ServedBroker broker, NamedPartitions partitions) {
+    static List<ServedApi<?>> rows(ServedBroker broker, NamedPartitions partitions, Guard guard) {
         var topics = broker.topics();
         var groups = new GroupCalls(broker.entries().groups(), broker.means().executor());
         var consumers = new ConsumerMembers();
@@ -31,8 +32,10 @@ final class GroupApis {
         var listings = new GroupListings(groups);
         var classicDescriptions = new ClassicDescriptions(topics, groups);
         var consumerDescriptions = new ConsumerDescriptions(topics, groups);
+        var changes = new GroupChanges(guard, new TopicNaming(topics));
         return List.of(
-                ServedApi.of(ApiKeys.OFFSET_COMMIT, 2, 10, OffsetCommitRequestData.class, commits::commit),
+                ServedApi.of(
+                        ApiKeys.OFFSET_COMMIT, 2, 10, OffsetCommitRequestData.class, changes.ofResets(commits::commit)),
                 ServedApi.of(ApiKeys.OFFSET_FETCH, 1, 10, OffsetFetchRequestData.class, offsets::fetch),
                 ServedApi.of(ApiKeys.JOIN_GROUP, 0, 9, JoinGroupRequestData.class, classic::join),
                 ServedApi.of(ApiKeys.HEARTBEAT, 0, 4, HeartbeatRequestData.class, classic::heartbeat),
@@ -41,8 +44,10 @@ final class GroupApis {
                 ServedApi.of(
                         ApiKeys.DESCRIBE_GROUPS, 0, 6, DescribeGroupsRequestData.class, classicDescriptions::describe),
                 ServedApi.of(ApiKeys.LIST_GROUPS, 0, 5, ListGroupsRequestData.class, listings::list),
-                ServedApi.of(ApiKeys.DELETE_GROUPS, 0, 2, DeleteGroupsRequestData.class, listings::delete),
-                ServedApi.of(ApiKeys.OFFSET_DELETE, 0, 0, OffsetDeleteRequestData.class, offsets::delete),
+                ServedApi.of(
+                        ApiKeys.DELETE_GROUPS, 0, 2, DeleteGroupsRequestData.class, changes.ofGroups(listings::delete)),
+                ServedApi.of(
+                        ApiKeys.OFFSET_DELETE, 0, 0, OffsetDeleteRequestData.class, changes.ofOffsets(offsets::delete)),
                 ServedApi.of(
                         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                         0,

@@ -7,6 +7,7 @@ import io.weirlog.replication.ReplicationClock;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.server.security.Guard;
 import io.weirlog.server.security.LoginRefused;
 import io.weirlog.server.security.Logins;
 import java.util.Optional;
@@ -110,12 +111,14 @@ final class LoginSession {
         }
     }
 
+    /// @param guard records a missing login
     /// @throws InvalidRequestException if the client has to log in before it asks for this
-    void admit(ApiKeys api) {
+    void admit(ApiKeys api, Guard guard) {
         if (terms.mode() != AuthMode.ON || BEFORE_LOGIN.contains(api)) {
             return;
         }
         if (isNobody()) {
+            guard.missingLogin(client);
             throw new InvalidRequestException("it asks for " + api.name
                     + " and has not logged in: auth.mode is on, so clients need a security.protocol with SASL");
         }

@@ -1,8 +1,8 @@
 package io.weirlog.kafka;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.LogBudget;
+import io.weirlog.server.security.Guard;
 import java.time.Duration;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -16,11 +16,11 @@ final class MissingLogins {
     private static final Logger LOG = LoggerFactory.getLogger(MissingLogins.class);
     private static final int LINES_PER_MINUTE_MAX = 10;
 
-    private final MeterRegistry meters;
+    private final Guard guard;
     private final LogBudget budget = new LogBudget(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
 
-    MissingLogins(MeterRegistry meters) {
-        this.meters = meters;
+    MissingLogins(Guard guard) {
+        this.guard = guard;
     }
 
     /// The same API, which also reports these clients.
@@ -37,8 +37,7 @@ final class MissingLogins {
     }
 
     private void report(ClientIdentity client) {
-        meters.counter("weirlog.access.refusals", "kind", "identity", "outcome", "observed")
-                .increment();
+        guard.missingLogin(client);
         budget.take(System.nanoTime())
                 .ifPresent(leftOut -> LOG.warn(
                         "{} has not logged in, so auth.mode=on would disconnect it; {} more such requests were not"

@@ -30,14 +30,16 @@ import org.apache.kafka.common.protocol.Errors;
 final class ServedApis {
     private final Map<Short, ServedApi<?>> byKey = new TreeMap<>();
     private final Consumer<ApiVersionsResponseData> features;
+    private final Guard guard;
 
     ServedApis(List<ServedApi<?>> rows) {
-        this(rows, _ -> {});
+        this(rows, _ -> {}, Guard.OPEN);
     }
 
     /// @param features adds what the cluster can do besides
-    ServedApis(List<ServedApi<?>> rows, Consumer<ApiVersionsResponseData> features) {
+    ServedApis(List<ServedApi<?>> rows, Consumer<ApiVersionsResponseData> features, Guard guard) {
         this.features = features;
+        this.guard = guard;
         rows.forEach(row -> byKey.put(row.key().id, row));
         var own = ServedApi.of(
                 ApiKeys.API_VERSIONS, 0, 4, ApiVersionsRequestData.class, (_, _) -> Reply.now(versions(Errors.NONE)));
@@ -66,7 +68,7 @@ final class ServedApis {
         var transactions = new TransactionApis(broker, partitions);
         var producers = new ProducerIdRequests(entries.producerIds(), transactions.requests());
         var rows = new ArrayList<>(Administration.rows(broker, cluster));
-        rows.addAll(GroupApis.rows(broker, partitions));
+        rows.addAll(GroupApis.rows(broker, partitions, guard));
         rows.addAll(transactions.rows());
         rows.addAll(new SaslRequests(guard).rows());
         rows.addAll(AccessApis.rows(broker));
@@ -87,15 +89,19 @@ final class ServedApis {
                         offsets::endOfEpoch),
                 ServedApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, cluster::describe)));
         var rights = new ApiRights(new TopicNaming(topics), Administration.createsTopics(broker.config()));
-        return new ServedApis(observed(rights.before(rows, guard), broker), transactions::announce);
+        return new ServedApis(observed(rights.before(rows, guard), broker, guard), transactions::announce, guard);
     }
 
-    private static List<ServedApi<?>> observed(List<ServedApi<?>> rows, ServedBroker broker) {
+    private static List<ServedApi<?>> observed(List<ServedApi<?>> rows, ServedBroker broker, Guard guard) {
         if (broker.config().network().auth().mode() != AuthMode.OBSERVE) {
             return rows;
         }
-        var missing = new MissingLogins(broker.means().meters());
+        var missing = new MissingLogins(guard);
         return rows.stream().<ServedApi<?>>map(row -> missing.before(row)).toList();
+    }
+
+    Guard guard() {
+        return guard;
     }
 
     Optional<ServedApi<?>> find(short key) {

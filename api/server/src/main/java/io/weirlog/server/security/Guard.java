@@ -1,5 +1,7 @@
 package io.weirlog.server.security;
 
+import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
@@ -73,6 +75,19 @@ public interface Guard {
 
     /// Records a login that was refused, for ports whose clients log in by an exchange.
     default void refused(ClientIdentity client, LoginRefused why) {}
+
+    /// Records a request that needs a login and has none.
+    default void missingLogin(ClientIdentity client) {}
+
+    /// Records a change that no gRPC call has made.
+    ///
+    /// @param call the gRPC method that does the same
+    /// @param request as that method takes it
+    default void changed(ClientIdentity client, String call, Message request, Status outcome) {}
+
+    /// As [#changed], for a change that programs repeat all day: once a minute for each client, subject and outcome.
+    default void changedRoutinely(
+            ClientIdentity client, String call, String subject, Message request, Status outcome) {}
 
     /// Whether it may know that the resource exists. Records nothing: for lists, which leave out the others.
     boolean sees(ClientIdentity client, ResourceType type, String name);

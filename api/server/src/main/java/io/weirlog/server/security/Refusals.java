@@ -26,6 +26,10 @@ final class Refusals {
         this.trail = trail;
     }
 
+    Trail trail() {
+        return trail;
+    }
+
     /// With `auth.mode=observe` it was allowed all the same.
     void refused(ClientIdentity client, Need need, AuthMode mode) {
         count(need instanceof Need.Identity ? "identity" : "right", mode);

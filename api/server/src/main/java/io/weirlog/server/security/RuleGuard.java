@@ -1,5 +1,7 @@
 package io.weirlog.server.security;
 
+import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.weirlog.metadata.access.AccessDecision;
 import io.weirlog.metadata.access.AccessDecisions;
 import io.weirlog.metadata.access.AccessImage;
@@ -121,6 +123,21 @@ final class RuleGuard implements Guard {
     @Override
     public void refused(ClientIdentity client, LoginRefused why) {
         refusals.loginRefused(client, why, AuthMode.ON);
+    }
+
+    @Override
+    public void missingLogin(ClientIdentity client) {
+        refusals.refused(client, new Need.Identity(), mode);
+    }
+
+    @Override
+    public void changed(ClientIdentity client, String call, Message request, Status outcome) {
+        refusals.trail().change(client, call, RequestSummary.of(request), outcome);
+    }
+
+    @Override
+    public void changedRoutinely(ClientIdentity client, String call, String subject, Message request, Status outcome) {
+        refusals.trail().routineChange(client, call, subject, request, outcome);
     }
 
     /// The decision alone: nothing is recorded.

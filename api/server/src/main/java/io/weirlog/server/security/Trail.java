@@ -1,9 +1,12 @@
 package io.weirlog.server.security;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ServerProblems;
 import java.time.Clock;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,8 +16,14 @@ final class Trail {
     static final String LOGGER = "io.weirlog.trail";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+    private static final int ROUTINES_MAX = 10_000;
+    private static final long ROUTINE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Clock clock;
+    /// When each was last recorded.
+    private final Recent<Routine, Long> routines = new Recent<>(ROUTINES_MAX);
+
+    private record Routine(String user, String host, String clientId, String call, String subject, boolean done) {}
 
     Trail(Clock clock) {
         this.clock = clock;
@@ -46,6 +55,24 @@ final class Trail {
             line.addProperty("message", outcome.getDescription());
         }
         LOG.info("{}", line);
+    }
+
+    /// A change that is recorded at most once a minute.
+    ///
+    /// @param subject the name of the thing that is changed
+    void routineChange(ClientIdentity client, String call, String subject, Message request, Status outcome) {
+        var routine = new Routine(
+                client.principalName(),
+                client.peerHost(),
+                ServerProblems.shortened(client.clientId()),
+                call,
+                ServerProblems.shortened(subject),
+                outcome.isOk());
+        long now = System.nanoTime();
+        if (routines.get(routine).filter(before -> now - before < ROUTINE_NANOS).isEmpty()) {
+            routines.put(routine, now);
+            change(client, call, RequestSummary.of(request), outcome);
+        }
     }
 
     private JsonObject line(String event, ClientIdentity client) {
