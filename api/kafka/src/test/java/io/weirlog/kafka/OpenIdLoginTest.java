@@ -1,0 +1,122 @@
+package io.weirlog.kafka;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.weirlog.client.AccessOperation;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.ResourceType;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.config.ConfigKeys;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
+import org.apache.kafka.common.security.oauthbearer.internals.secured.BasicOAuthBearerToken;
+import org.jose4j.jwk.EcJwkGenerator;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.keys.EllipticCurves;
+import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Kafka's own client logs in by a token of an OpenID provider.
+@Timeout(60)
+class OpenIdLoginTest {
+    private static final String ISSUER = "https://issuer.example.org";
+    private static final int LIFETIME_MINUTES = 10;
+
+    /// Presents the option `token`. The client makes it by its name.
+    public static final class Handler implements AuthenticateCallbackHandler {
+        private String token = "";
+
+        @Override
+        public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
+            token = String.valueOf(entries.getFirst().getOptions().get("token"));
+        }
+
+        @Override
+        public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
+            for (var callback : callbacks) {
+                if (!(callback instanceof OAuthBearerTokenCallback wanted)) {
+                    throw new UnsupportedCallbackException(callback);
+                }
+                long now = System.currentTimeMillis();
+                wanted.token(new BasicOAuthBearerToken(token, Set.of(), now + LIFETIME_MINUTES * 60_000L, "ann", now));
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static String token(PublicJsonWebKey key, String audience) throws JoseException {
+        var claims = new JwtClaims();
+        claims.setIssuer(ISSUER);
+        claims.setAudience(audience);
+        claims.setSubject("ann");
+        claims.setExpirationTimeMinutesInTheFuture(LIFETIME_MINUTES);
+        var token = new JsonWebSignature();
+        token.setPayload(claims.toJson());
+        token.setKey(key.getPrivateKey());
+        token.setKeyIdHeaderValue(key.getKeyId());
+        token.setAlgorithmHeaderValue(AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256);
+        return token.getCompactSerialization();
+    }
+
+    private static long send(KafkaNode node, String token) throws Exception {
+        var login = Map.<String, Object>of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "OAUTHBEARER",
+                "sasl.jaas.config",
+                OAuthBearerLoginModule.class.getName() + " required token=\"" + token + "\";",
+                "sasl.login.callback.handler.class",
+                Handler.class.getName(),
+                "enable.idempotence",
+                "false");
+        try (var producer = KafkaClients.producer(node, login)) {
+            return producer.send(new ProducerRecord<>("orders", "a book")).get().offset();
+        }
+    }
+
+    @Test
+    void aTokenForThisAudienceHasTheRightsOfItsSubject(@TempDir Path folder) throws Exception {
+        var key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        key.setKeyId("first");
+        var keys = Files.writeString(folder.resolve("keys.json"), new JsonWebKeySet(key).toJson());
+        var admin = Files.writeString(folder.resolve("admin-token"), KafkaNode.ADMIN_TOKEN);
+        var config = KafkaNode.config(folder.resolve("data"))
+                .withFlag(ConfigKeys.AUTH_MODE, "on")
+                .withFlag(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, admin.toString())
+                .withFlag(ConfigKeys.AUTH_OIDC_ISSUER, ISSUER)
+                .withFlag(ConfigKeys.AUTH_OIDC_AUDIENCE, "weirlog")
+                .withFlag(ConfigKeys.AUTH_OIDC_KEYS, keys.toString());
+        try (var node = KafkaNode.start(config, WeirlogClient.builder().token(KafkaNode.ADMIN_TOKEN))) {
+            node.create("orders", 1);
+            var rule = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "orders");
+            node.client.admin().access().alterRules(List.of(), List.of(rule), true);
+
+            assertEquals(0, send(node, token(key, "weirlog")));
+            var refused = assertThrows(ExecutionException.class, () -> send(node, token(key, "another")));
+            assertInstanceOf(SaslAuthenticationException.class, refused.getCause());
+        }
+    }
+}
