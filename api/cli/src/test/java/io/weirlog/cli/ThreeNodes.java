@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
@@ -21,6 +22,7 @@ final class ThreeNodes implements AutoCloseable {
     private static final int NODES = 3;
 
     private final Map<Integer, Node> nodes = new TreeMap<>();
+    private final Map<Integer, ConfigSources> configs = new TreeMap<>();
 
     private ThreeNodes() {}
 
@@ -31,6 +33,7 @@ final class ThreeNodes implements AutoCloseable {
         var quorum = IntStream.range(0, NODES)
                 .mapToObj(i -> (i + 1) + "@127.0.0.1:" + ports.get(i)[0] + ":" + ports.get(i)[1])
                 .collect(Collectors.joining(","));
+        var cluster = new ThreeNodes();
         var starting = new ArrayList<CompletableFuture<Node>>();
         for (int id = 1; id <= NODES; id++) {
             var sources = ConfigSources.NONE
@@ -39,22 +42,25 @@ final class ThreeNodes implements AutoCloseable {
                     .withFlag(ConfigKeys.CLUSTER_ID, "three-nodes")
                     .withFlag(ConfigKeys.DATA_DIR, folder.resolve("node-" + id).toString())
                     .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                    .withFlag(ConfigKeys.CLIENT_PORT, "0")
+                    .withFlag(ConfigKeys.CLIENT_PORT, Integer.toString(FreePorts.next()))
                     .withFlag(ConfigKeys.RAFT_PORT, Integer.toString(ports.get(id - 1)[0]))
                     .withFlag(ConfigKeys.INTERNAL_PORT, Integer.toString(ports.get(id - 1)[1]))
                     .withFlag(ConfigKeys.HTTP_PORT, "off")
                     .withFlag(ConfigKeys.CONTROLLER_QUORUM, quorum);
-            starting.add(started(
-                    switch (NodeConfigLoader.load(sources)) {
-                        case ConfigResult.Valid valid -> valid.config();
-                        case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-                    }));
+            cluster.configs.put(id, sources);
+            starting.add(started(config(sources)));
         }
-        var cluster = new ThreeNodes();
         for (int id = 1; id <= NODES; id++) {
             cluster.nodes.put(id, starting.get(id - 1).join());
         }
         return cluster;
+    }
+
+    private static NodeConfig config(ConfigSources sources) {
+        return switch (NodeConfigLoader.load(sources)) {
+            case ConfigResult.Valid valid -> valid.config();
+            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
+        };
     }
 
     private static CompletableFuture<Node> started(NodeConfig config) {
@@ -83,6 +89,13 @@ final class ThreeNodes implements AutoCloseable {
 
     void stop(int id) {
         node(id).close();
+    }
+
+    /// Stops a node, and starts it at the same ports with one more setting than it first had.
+    void restart(int id, ConfigKey<?> key, String value) {
+        stop(id);
+        var sources = Objects.requireNonNull(configs.get(id)).withFlag(key, value);
+        nodes.put(id, started(config(sources)).join());
     }
 
     @Override
