@@ -22,6 +22,7 @@
 #include <utility>
 #include <vector>
 
+#include "login.h"
 #include "status.pb.h"
 #include "weirlog/v1/admin.grpc.pb.h"
 #include "weirlog/v1/cluster.grpc.pb.h"
@@ -151,8 +152,11 @@ class Client {
         return channel;
     }
 
+    grpc::Status authorize(grpc::ClientContext& call) { return logins_[addresses_.front()].authorize(channel(), call); }
+
     // The leader that was named, or the next one that is known.
     void next_broker(const std::string& leader = "") {
+        if (leader.empty()) logins_.erase(addresses_.front());  // The broker may be restarting.
         if (!leader.empty()) {
             addresses_.push_front(leader);
         } else {
@@ -166,6 +170,7 @@ class Client {
         v1::DescribeClusterResponse found;
         grpc::ClientContext context;
         context.set_deadline(std::chrono::system_clock::now() + Millis(ATTEMPT_MILLIS));
+        if (!authorize(context).ok()) return;  // The next call reports it.
         v1::ClusterService::NewStub(channel())->DescribeCluster(&context, {}, &found);
         for (auto& broker : found.brokers()) {
             if (std::find(addresses_.begin(), addresses_.end(), broker.address()) == addresses_.end()) {
@@ -291,6 +296,7 @@ class Client {
                 int own = std::max(10, std::min(left, most));
                 grpc::ClientContext context;
                 context.set_deadline(std::chrono::system_clock::now() + Millis(own));
+                check(authorize(context));
                 return attempt(context, own);
             } catch (Refused& refused) {
                 uncertain |= refused.outcome != "NOT_APPENDED";
@@ -306,6 +312,7 @@ class Client {
 
     std::deque<std::string> addresses_;
     std::map<std::string, std::shared_ptr<grpc::Channel>> channels_;
+    std::map<std::string, Login> logins_;
     v1::Routing routing_;
     std::string name_;
     std::map<std::pair<std::string, int>, int> sequences_;  // The next one of each partition.
@@ -368,7 +375,7 @@ class Consumer {
             position.set_assignment(assignment);
             position.set_next_offset(offset);
         }
-        stream_->Write(request);
+        if (reader_.joinable()) stream_->Write(request);  // Otherwise the login failed, and the inbox says so.
         std::deque<Message> others;
         std::optional<Refused> failure;
         for (auto until = Clock::now() + Millis(10000);;) {
@@ -447,7 +454,9 @@ class Consumer {
             wanted.set_partition(partition);
             *wanted.mutable_start() = at_offset(offset);
         }
+        stream_.reset();
         context_ = std::make_unique<grpc::ClientContext>();
+        if (auto status = client_.authorize(*context_); !status.ok()) return inbox_->put({{}, explain(status)});
         stub_ = v1::ConsumerService::NewStub(client_.channel());
         stream_ = stub_->Consume(context_.get());
         stream_->Write(request);
