@@ -314,9 +314,12 @@ func (c *Client) connection() (*grpc.ClientConn, error) {
 	if known := c.connections[address]; known != nil {
 		return known, nil
 	}
+	var caller login
 	// Dial and WithInsecure are what NewClient and insecure.NewCredentials were called in versions that Debian has.
 	connection, failure := grpc.Dial(address,
 		grpc.WithInsecure(),
+		grpc.WithUnaryInterceptor(caller.unary),
+		grpc.WithStreamInterceptor(caller.stream),
 		grpc.WithDefaultCallOptions(
 			grpc.MaxCallRecvMsgSize(messageBytes), grpc.MaxCallSendMsgSize(messageBytes)),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
