@@ -2,6 +2,7 @@ package io.weirlog.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The example clients and two tools for the shell log in by a token and by a password, at a node with `auth.mode=on`.
@@ -26,16 +28,19 @@ class ExamplesLoginTest {
     private static final String HOST = "127.79." + ProcessHandle.current().pid() % 250 + ".1";
     private static final String ADMIN_TOKEN = "a-token-that-nobody-can-guess-".repeat(2);
     private static final String PASSWORD = "secret";
+    private static final long BUILD_SECONDS = 300;
 
     private static ServerProcesses node;
     private static WeirlogClient admin;
     private static String token;
     private static Path passwordFile;
+    private static Path wrongPasswordFile;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         var adminToken = Files.writeString(folder.resolve("admin-token"), ADMIN_TOKEN);
         passwordFile = Files.writeString(folder.resolve("password"), PASSWORD + "\n");
+        wrongPasswordFile = Files.writeString(folder.resolve("wrong-password"), "wrong\n");
         node = new ServerProcesses(
                 folder,
                 1,
@@ -113,6 +118,57 @@ class ExamplesLoginTest {
     @Needs(Tool.NODE_GRPC)
     void node() throws InterruptedException {
         writesAndReads("node", "node weirlog-client.js", "produce", "consume", "node tour.js");
+    }
+
+    /// Over single calls (`produce`, `since`) and over a stream (`survive`).
+    private static void tourLogsIn(String folder, String build) throws InterruptedException {
+        try (var building = run(folder, build)) {
+            building.success(BUILD_SECONDS);
+        }
+        for (var login : logins().entrySet()) {
+            var topic = "lines-" + folder + "-" + login.getKey();
+            admin.admin().createTopic(new NewTopic(topic, 1, 1, Map.of()));
+            var tour = login.getValue() + "target/tour ";
+            var place = " " + node.address(1) + " " + topic;
+            try (var writing = run(folder, "echo first | " + tour + "produce" + place)) {
+                assertEquals(List.of("0"), writing.success());
+            }
+            try (var reading = run(folder, tour + "since" + place + " 0")) {
+                assertEquals(List.of("0\tfirst"), reading.success());
+            }
+            try (var survivor = run(folder, tour + "survive" + place + " 10")) {
+                assertEquals(List.of("10 records written and read back once and in order"), survivor.success());
+            }
+        }
+        tourIsRefused(folder, "", "NOT_LOGGED_IN");
+        tourIsRefused(folder, "WEIRLOG_USER=ann WEIRLOG_PASSWORD_FILE=" + wrongPasswordFile + " ", "LOGIN_REFUSED");
+    }
+
+    private static void tourIsRefused(String folder, String login, String reason) throws InterruptedException {
+        var place = " " + node.address(1) + " lines-" + folder + "-password";
+        for (var program : List.of("since", "survive")) {
+            try (var refused = run(folder, login + "target/tour " + program + place + " 1")) {
+                assertEquals(1, refused.exitCode(), refused::output);
+                assertTrue(refused.output().contains(reason), refused::output);
+            }
+        }
+    }
+
+    /// Shares the program with [ExamplesTest]: `build` takes a lock, and compiles only what has changed.
+    @Test
+    @Needs(Tool.CPP_GRPC)
+    void cpp() throws InterruptedException {
+        tourLogsIn("cpp", "./build tour.cc");
+    }
+
+    /// Runs only on request, because Go's tools are large. They are no [Tool], which CI would have to install.
+    @Test
+    @EnabledIfSystemProperty(named = "weirlog.go", matches = "modules|debian")
+    void go() throws InterruptedException {
+        try (var probe = run("go", "command -v go && command -v protoc")) {
+            assumeTrue(probe.exitCode() == 0, "not installed: Go and protoc (golang-go, protobuf-compiler)");
+        }
+        tourLogsIn("go", "WEIRLOG_GO=" + System.getProperty("weirlog.go") + " ./build tour.go");
     }
 
     /// [ExamplesTest] builds it as its readers do.
