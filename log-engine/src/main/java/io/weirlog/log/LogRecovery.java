@@ -6,6 +6,7 @@ import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -130,7 +131,7 @@ final class LogRecovery {
                 return clean.get();
             }
         }
-        return scan(bases, syncedEnd(bases, marker), epochs);
+        return scan(bases, marker, epochs);
     }
 
     /// The base offsets of all segments, ascending. What an interrupted replacement or roll has left is removed.
@@ -223,7 +224,7 @@ final class LogRecovery {
         // Later ones would be of a log that was longer.
         snapshots.removeAfter(marked.offset());
         var table = LogProducers.tableAt(snapshots, parts, bases.getFirst(), marked.offset());
-        new TransactionIndexRepair(context, snapshots).mend(parts, transactionIndexes);
+        new TransactionIndexRepair(context, snapshots).mend(parts, transactionIndexes, marked.abortedCounts());
         return Optional.of(new Recovered(view, producers(table), marked.offset(), true, report(true, 0, 0, "", 0)));
     }
 
@@ -239,12 +240,16 @@ final class LogRecovery {
         return storage.exists(context.file(LogFileNames.SYNCED_OFFSET)) ? bases.getLast() : bases.getFirst();
     }
 
-    private Recovered scan(List<Long> bases, long syncedEnd, Optional<EpochHistory> knownEpochs) throws IOException {
+    private Recovered scan(
+            List<Long> bases, Optional<CleanShutdownMarker.End> marker, Optional<EpochHistory> knownEpochs)
+            throws IOException {
+        var syncedEnd = syncedEnd(bases, marker);
         // Without the file of epochs every batch has to be asked for its own.
         var first = knownEpochs.isEmpty() ? 0 : segmentOf(bases, syncedEnd);
         var segments = segmentsBefore(bases, first);
         SegmentChain.check(segments, bases.get(first));
-        var producers = producersAt(segments, bases.getFirst(), bases.get(first));
+        Map<Long, Integer> abortedCounts = marker.isPresent() ? marker.get().abortedCounts() : Map.of();
+        var producers = producersAt(segments, bases.getFirst(), bases.get(first), abortedCounts);
         UncleanStart.Result scanned;
         ProducerTable table;
         try {
@@ -278,11 +283,12 @@ final class LogRecovery {
 
     /// What is known of the producers where the scan begins. A snapshot of a later place is not believed: of it the
     /// log may have lost something.
-    private ScannedProducers producersAt(List<Segment> before, long base, long scanStart) throws IOException {
+    private ScannedProducers producersAt(
+            List<Segment> before, long base, long scanStart, Map<Long, Integer> abortedCounts) throws IOException {
         snapshots.removeAfter(scanStart);
         var parts = parts(before, scanStart);
         var table = LogProducers.tableAt(snapshots, parts, base, scanStart);
-        new TransactionIndexRepair(context, snapshots).mend(parts, transactionIndexes);
+        new TransactionIndexRepair(context, snapshots).mend(parts, transactionIndexes, abortedCounts);
         return new ScannedProducers(context, table, snapshots);
     }
 

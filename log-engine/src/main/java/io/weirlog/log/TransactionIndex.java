@@ -73,6 +73,10 @@ public final class TransactionIndex {
         }
     }
 
+    int entries() {
+        return entries;
+    }
+
     boolean isEmpty() {
         return entries == 0;
     }

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,16 +20,21 @@ final class TransactionIndexRepair {
     }
 
     /// @param parts all of the log up to somewhere
-    /// @param indexed the base offsets of segments that have an index: who has none has aborted nothing
-    void mend(List<LogProducers.Part> parts, List<Long> indexed) throws IOException {
-        for (var i = 0; i < parts.size() && !indexed.isEmpty(); i++) {
-            if (indexed.contains(parts.get(i).segment().baseOffset()) && !isSane(parts.get(i))) {
+    /// @param indexed the base offsets of segments that have an index
+    /// @param abortedCounts the entries that the indexes had at a clean stop, by base offset. Without them a lost index
+    ///     looks like a segment without aborted transactions, and aborted records would be read as committed (P3)
+    void mend(List<LogProducers.Part> parts, List<Long> indexed, Map<Long, Integer> abortedCounts) throws IOException {
+        for (var i = 0; i < parts.size(); i++) {
+            var baseOffset = parts.get(i).segment().baseOffset();
+            int entriesMin = abortedCounts.getOrDefault(baseOffset, 0);
+            var isWhole = indexed.contains(baseOffset) ? isSane(parts.get(i), entriesMin) : entriesMin == 0;
+            if (!isWhole) {
                 rebuild(parts.subList(0, i + 1));
             }
         }
     }
 
-    private boolean isSane(LogProducers.Part part) throws IOException {
+    private boolean isSane(LogProducers.Part part, int entriesMin) throws IOException {
         var baseOffset = part.segment().baseOffset();
         try (var in = context.storage().openForRead(context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX))) {
             if (in.sizeBytes() > Integer.MAX_VALUE) {
@@ -37,6 +43,7 @@ final class TransactionIndexRepair {
             var bytes = ByteBuffer.allocate((int) in.sizeBytes());
             in.read(0, bytes);
             return TransactionIndex.decode(bytes.flip(), baseOffset, part.endOffset())
+                    .filter(entries -> entries.size() >= entriesMin)
                     .isPresent();
         }
     }
@@ -46,7 +53,7 @@ final class TransactionIndexRepair {
         var part = parts.getLast();
         var baseOffset = part.segment().baseOffset();
         LOG.warn(
-                "{}: its transaction index is damaged, making it anew",
+                "{}: its transaction index is missing or damaged, making it anew",
                 part.segment().file());
         var table = LogProducers.tableAt(
                 snapshots,
