@@ -6,9 +6,11 @@ import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.replication.MarkerOutcome;
 import io.weirlog.server.transaction.TransactionPort;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -21,9 +23,13 @@ final class SimMarkers {
     private final SimWorld world;
     private final Random random;
     private final Map<Key, Outcome> outcomes = new HashMap<>();
+    private final Set<GroupsEnd> groupsEnds = new HashSet<>();
 
     /// How markers name a transaction.
     private record Key(long producerId, int number) {}
+
+    /// The coordinator of a partition of `__offsets` has acknowledged the end of a transaction.
+    private record GroupsEnd(TopicPartition coordinated, long producerId, int number) {}
 
     private record Sent(TopicPartition partition, TransactionMarker marker, boolean epochRises) {}
 
@@ -36,6 +42,11 @@ final class SimMarkers {
     /// How a transaction has ended; empty if it has not.
     Optional<Outcome> outcome(long producerId, int number) {
         return Optional.ofNullable(outcomes.get(new Key(producerId, number)));
+    }
+
+    /// Whether the groups in a partition of `__offsets` have acknowledged the end of a transaction.
+    boolean hasEndedInGroups(TopicPartition coordinated, long producerId, int number) {
+        return groupsEnds.contains(new GroupsEnd(coordinated, producerId, number));
     }
 
     /// A coordinator's way to leaders.
@@ -80,6 +91,9 @@ final class SimMarkers {
                     .ifPresent(life -> life.here(() -> {
                         var _ = take(life, sent).thenAccept(outcome -> {
                             world.count("marker: " + outcome.getClass().getSimpleName());
+                            if (life.isAlive()) {
+                                noteAnswer(sent, outcome);
+                            }
                             if (life.isAlive() && !answerIsLost) {
                                 world.after(cluster.network.delay(), () -> from.here(() -> answer.accept(outcome)));
                             }
@@ -88,14 +102,25 @@ final class SimMarkers {
         });
     }
 
+    private void noteAnswer(Sent sent, MarkerOutcome outcome) {
+        if (outcome instanceof MarkerOutcome.AlreadyWritten && isForGroups(sent)) {
+            var marker = sent.marker();
+            groupsEnds.add(new GroupsEnd(sent.partition(), marker.producerId(), marker.coordinatorEpoch()));
+        }
+    }
+
+    private boolean isForGroups(Sent sent) {
+        return !cluster.partitionIds().contains(sent.partition());
+    }
+
     private CompletableFuture<MarkerOutcome> take(SimLife life, Sent sent) {
-        return cluster.partitionIds().contains(sent.partition())
-                ? life.partitions()
+        return isForGroups(sent)
+                ? life.coordinators().end(sent.partition(), sent.marker())
+                : life.partitions()
                         .appendMarker(
                                 sent.partition(),
                                 sent.marker(),
                                 sent.epochRises(),
-                                (world.nowMicros() + 1_000_000) * 1000)
-                : life.coordinators().end(sent.partition(), sent.marker());
+                                (world.nowMicros() + 1_000_000) * 1000);
     }
 }

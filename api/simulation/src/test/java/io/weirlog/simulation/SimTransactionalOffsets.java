@@ -57,6 +57,7 @@ final class SimTransactionalOffsets extends SimStep<Boolean> {
     }
 
     private void commit(int number, Consumer<Result<Boolean>> answer) {
+        var isLate = cluster.transactions.hasEndedInGroups(coordinated, transaction.producer.id(), number);
         coordinator()
                 .ifPresent(life -> life.here(() -> {
                     var _ = life.coordinators()
@@ -69,6 +70,9 @@ final class SimTransactionalOffsets extends SimStep<Boolean> {
                                     transaction.ordinal)
                             .thenAccept(isDone -> {
                                 if (life.isAlive()) {
+                                    if (isLate) {
+                                        checkRefused(life, isDone);
+                                    }
                                     cluster.world.after(
                                             cluster.network.delay(),
                                             () -> answer.accept(
@@ -76,6 +80,13 @@ final class SimTransactionalOffsets extends SimStep<Boolean> {
                                 }
                             });
                 }));
+    }
+
+    /// No marker follows offsets that arrive after the end, so they would stay pending. The producer's next transaction
+    /// clears them, which hides the harm from a check at the end of the run.
+    private void checkRefused(SimLife life, boolean isAccepted) {
+        cluster.world.count("offset after the end of its transaction");
+        ClusterOracle.check(!isAccepted, "P5: %s accepts offsets of %s after its end", life, transaction);
     }
 
     @Override

@@ -84,6 +84,11 @@ final class SimTransactions {
         return markers.outcome(transaction.producer.id(), transaction.number);
     }
 
+    /// See [SimMarkers#hasEndedInGroups].
+    boolean hasEndedInGroups(TopicPartition coordinated, long producerId, int number) {
+        return markers.hasEndedInGroups(coordinated, producerId, number);
+    }
+
     boolean isAborted(long value) {
         var transaction = byValue.get(value);
         return transaction != null && outcome(transaction).equals(Optional.of(Outcome.ABORT));
