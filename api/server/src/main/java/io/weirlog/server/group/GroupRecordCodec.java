@@ -206,11 +206,14 @@ public final class GroupRecordCodec {
                 .setMetadataIndex(meta.metadataIndex())
                 .setMemberCount(meta.classicMembers());
         meta.requests().forEach(request -> record.addRequestIds(GroupRequests.bytes(request)));
+        meta.replacedMembers().forEach(member -> record.addReplacedMemberIds(member.value()));
         meta.emptySinceMillis().ifPresent(record::setEmptySinceMillis);
         return record.build();
     }
 
     private static GroupMeta meta(io.weirlog.storage.v1.GroupRecord record) throws MalformedRecordException {
+        var replaced =
+                record.getReplacedMemberIdsList().stream().map(MemberId::new).toList();
         return new GroupMeta(
                 record.getEpoch(),
                 record.hasEmptySinceMillis() ? OptionalLong.of(record.getEmptySinceMillis()) : OptionalLong.empty(),
@@ -219,7 +222,8 @@ public final class GroupRecordCodec {
                 record.getRequestIdsList().stream()
                         .flatMap(id -> GroupRequests.requestId(id).stream())
                         .toList(),
-                record.getMemberCount());
+                record.getMemberCount(),
+                replaced);
     }
 
     private static GroupMemberRecord value(MemberTerms terms) {

@@ -146,6 +146,20 @@ final class ClassicGroup {
         if (isLeader(former.id())) {
             leader = Optional.of(next.id());
         }
+        if (meta().hasMembers()) {
+            changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id())));
+            changes.endPart();
+        }
+    }
+
+    /// Refuses a static member whose place another process has taken, under this coordinator or an earlier one. It
+    /// knows the present generation, so it would otherwise count as a returning member and fence its successor (G3).
+    Optional<GroupReply.Refused> replaced(MemberId member, Optional<InstanceId> instance) {
+        if (!isReturning() || !meta().replacedMembers().contains(member)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                instance.isPresent() ? ClassicRefusals.fenced(id) : ClassicRefusals.unknownMember(id, member.value()));
     }
 
     /// Removes members, for which the others then rebalance.
@@ -163,6 +177,10 @@ final class ClassicGroup {
 
     /// Why this is no member in the present generation; empty if it is, and has been heard of.
     Optional<GroupReply.Refused> stranger(ClassicRequest.Ref ref, Now now) {
+        var replaced = replaced(ref.member(), ref.instance());
+        if (replaced.isPresent()) {
+            return replaced;
+        }
         var isOfGeneration = rules.isOfGeneration(ref.generation(), generation);
         if (isReturning()
                 && isOfGeneration
@@ -230,6 +248,10 @@ final class ClassicGroup {
         // One that was expected, by this coordinator or since the last one had it, need not come.
         if (leaver.member().filter(members::expectNoMore).isPresent()) {
             return Optional.empty();
+        }
+        var replaced = leaver.member().flatMap(one -> replaced(one, leaver.instance()));
+        if (replaced.isPresent()) {
+            return replaced;
         }
         var former =
                 leaver.member().filter(one -> isReturning() && members.get(one).isEmpty());

@@ -56,6 +56,10 @@ final class ClassicJoin {
     private Optional<GroupReply> withId() {
         var id = join.member();
         var instance = join.terms().instance();
+        var replaced = group.replaced(id, instance);
+        if (replaced.isPresent()) {
+            return Optional.of(replaced.get());
+        }
         var isAwaited = members.expects(id) || group.isReturning();
         if (!isAwaited || instance.flatMap(members::named).isPresent()) {
             return members.stranger(id, instance).map(refused -> refused);

@@ -44,6 +44,9 @@ public record GroupConfig(
 
     static final long ENDED_TRANSACTION_MILLIS = 3_600_000;
 
+    /// Replaced static members that a classic group remembers. An older one has learned long ago that it is fenced.
+    static final int REPLACED_REMEMBERED_MAX = 64;
+
     /// What a member of a classic group may say of itself.
     static final int CLASSIC_MEMBER_BYTES_MAX = 1 << 20;
 

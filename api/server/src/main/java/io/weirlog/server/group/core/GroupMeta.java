@@ -14,22 +14,25 @@ import java.util.UUID;
 /// @param metadataIndex of the topics that the target was made with
 /// @param requests that set offsets, the last of them, oldest first: none is done again
 /// @param classicMembers of a classic group: how many were in this generation; 0 if that is not known
+/// @param replacedMembers of a classic group: the last static members whose place another process took, oldest first
 public record GroupMeta(
         int epoch,
         OptionalLong emptySinceMillis,
         AssignorKind assignor,
         long metadataIndex,
         List<UUID> requests,
-        int classicMembers) {
+        int classicMembers,
+        List<MemberId> replacedMembers) {
     public GroupMeta {
         Invariant.check(epoch >= 0, "negative group epoch %s", epoch);
         Invariant.check(classicMembers >= 0, "%s members", classicMembers);
         requests = List.copyOf(requests);
+        replacedMembers = List.copyOf(replacedMembers);
     }
 
     GroupMeta(
             int epoch, OptionalLong emptySinceMillis, AssignorKind assignor, long metadataIndex, List<UUID> requests) {
-        this(epoch, emptySinceMillis, assignor, metadataIndex, requests, 0);
+        this(epoch, emptySinceMillis, assignor, metadataIndex, requests, 0, List.of());
     }
 
     static final GroupMeta NEW = new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of());
@@ -38,14 +41,22 @@ public record GroupMeta(
         var all = new ArrayList<>(requests);
         all.add(request);
         var last = all.subList(Math.max(0, all.size() - GroupConfig.REQUESTS_REMEMBERED_MAX), all.size());
-        return new GroupMeta(epoch, emptySinceMillis, assignor, metadataIndex, last, classicMembers);
+        return new GroupMeta(epoch, emptySinceMillis, assignor, metadataIndex, last, classicMembers, replacedMembers);
+    }
+
+    GroupMeta withReplaced(MemberId member) {
+        var all = new ArrayList<>(replacedMembers);
+        all.add(member);
+        var last = all.subList(Math.max(0, all.size() - GroupConfig.REPLACED_REMEMBERED_MAX), all.size());
+        return new GroupMeta(epoch, emptySinceMillis, assignor, metadataIndex, requests, classicMembers, last);
     }
 
     /// A classic group has begun a generation.
     ///
     /// @param emptySince empty: with members
     GroupMeta inGeneration(int generation, OptionalLong emptySince, int members) {
-        return new GroupMeta(generation, emptySince, assignor, metadataIndex, requests, members);
+        List<MemberId> replaced = members == 0 ? List.of() : replacedMembers;
+        return new GroupMeta(generation, emptySince, assignor, metadataIndex, requests, members, replaced);
     }
 
     /// Whether the group had members when this was written. Those of a classic group have no records.

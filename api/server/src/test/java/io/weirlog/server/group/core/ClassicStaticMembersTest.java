@@ -42,6 +42,27 @@ class ClassicStaticMembersTest {
         assertEquals(RefusalReason.UNKNOWN_MEMBER, refused("b2", "c"));
     }
 
+    /// KAFKA-10284.
+    @Test
+    void theProcessBeforeStaysFencedAtTheNextCoordinator() {
+        bench.stable(name -> named(name, "orders"), "a", "b");
+        assertEquals(1, bench.join("b2", named("b", "orders")).joined().generation());
+        bench.machine.failOver();
+        assertEquals(
+                RefusalReason.FENCED_MEMBER,
+                bench.commit(Optional.of(ref("b", 1, "b")), 0, 5).refused());
+        assertEquals(RefusalReason.FENCED_MEMBER, refused("b", "b"));
+        assertEquals(
+                RefusalReason.FENCED_MEMBER,
+                bench.joinAgain("b", named("b", "orders")).refused());
+        assertEquals(
+                List.of(Optional.of(RefusalReason.UNKNOWN_MEMBER)),
+                bench.leave("b").results());
+        assertEquals(
+                List.of(Optional.empty()),
+                bench.commit(Optional.of(ref("b2", 1, "b")), 0, 7).results());
+    }
+
     /// KAFKA-12759: Kafka leaves it at the topics that the process before wanted.
     @Test
     void whoWantsOtherTopicsHasTheGroupAssignAnew() {
