@@ -35,7 +35,7 @@ class ContractTest {
                 var copy = folder.resolve(CONTRACT.relativize(file));
                 Files.createDirectories(copy.getParent());
                 Files.writeString(
-                        copy, Files.readString(file).replace("string client_id = 4;", "string client_id = 5;"));
+                        copy, Files.readString(file).replace("string client_id = 4;", "string client_id = 400;"));
             }
         }
         var run = breaking(folder);

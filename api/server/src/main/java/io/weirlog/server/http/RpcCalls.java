@@ -2,7 +2,6 @@ package io.weirlog.server.http;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -12,7 +11,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -25,6 +23,7 @@ import io.weirlog.v1.TransactionServiceGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -42,6 +41,29 @@ final class RpcCalls {
             QuorumServiceGrpc.getServiceDescriptor(),
             TransactionServiceGrpc.getServiceDescriptor());
 
+    /// The calls that change nothing, and tell nothing of users and rights. The contract cannot mark them: a new
+    /// `idempotency_level` of a released method counts as a breaking change.
+    private static final Set<MethodDescriptor<?, ?>> READING = Set.of(
+            AdminServiceGrpc.getListTopicsMethod(),
+            AdminServiceGrpc.getDescribeTopicMethod(),
+            AdminServiceGrpc.getListReassignmentsMethod(),
+            AdminServiceGrpc.getPlanReassignmentMethod(),
+            AdminServiceGrpc.getDescribeReplicasMethod(),
+            AdminServiceGrpc.getMeasureTopicsMethod(),
+            AdminServiceGrpc.getListTopicConfigsMethod(),
+            ClusterServiceGrpc.getDescribeClusterMethod(),
+            ClusterServiceGrpc.getCheckHealthMethod(),
+            ClusterServiceGrpc.getCheckStopMethod(),
+            ClusterServiceGrpc.getListDirectoriesMethod(),
+            ClusterServiceGrpc.getListClientsMethod(),
+            ConsumerServiceGrpc.getListOffsetsMethod(),
+            GroupsServiceGrpc.getFetchOffsetsMethod(),
+            GroupsServiceGrpc.getListGroupsMethod(),
+            GroupsServiceGrpc.getDescribeGroupMethod(),
+            QuorumServiceGrpc.getDescribeQuorumMethod(),
+            TransactionServiceGrpc.getListTransactionsMethod(),
+            TransactionServiceGrpc.getDescribeTransactionMethod());
+
     /// Longer than any of them may be told to wait.
     private static final long CALL_SECONDS_MAX = 40;
 
@@ -56,17 +78,11 @@ final class RpcCalls {
                 var name = method.getFullMethodName();
                 if (method.getType() == MethodType.UNARY
                         && !name.equals(ConsumerServiceGrpc.getFetchMethod().getFullMethodName())
-                        && (!onlyReading || isHarmless(method))) {
+                        && (!onlyReading || READING.contains(method))) {
                     rpcs.put(name.substring(name.lastIndexOf('.') + 1), rpc(method));
                 }
             }
         }
-    }
-
-    private static boolean isHarmless(MethodDescriptor<?, ?> method) {
-        return !AccessServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
-                && method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema
-                && schema.getMethodDescriptor().getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS;
     }
 
     @SuppressWarnings("unchecked") // All messages of generated services are protobuf's.
