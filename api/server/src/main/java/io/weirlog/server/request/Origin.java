@@ -19,6 +19,7 @@ import io.grpc.inprocess.InProcessSocketAddress;
 import io.weirlog.metadata.access.QuotaKey;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -100,8 +101,9 @@ public final class Origin {
             }
 
             @Override
-            public void transportTerminated(Attributes attributes) {
-                var left = attributes.get(CONNECTION);
+            public void transportTerminated(@Nullable Attributes attributes) {
+                // A connection that ends before it is ready has no attributes.
+                var left = attributes == null ? null : attributes.get(CONNECTION);
                 if (left != null) {
                     left.leave();
                 }
