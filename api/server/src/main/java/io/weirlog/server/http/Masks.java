@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 /// @param fields their names
 record Masks(Set<String> fields) {
     private static final String MASK = "•••";
-    private static final Pattern MAYBE_JSON = Pattern.compile("\\ufeff?\\s*([\\[{\"])");
+    private static final Pattern MAYBE_JSON = Pattern.compile("\\ufeff?\\s*((?:\"\\s*)?[\\[{]|\")");
     private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\u\\p{XDigit}{4}");
     /// Characters that a backslash can also stand for without a number.
     private static final Pattern SHORT_ESCAPE = Pattern.compile("[\"'/\\\\\\p{Cntrl}]");
@@ -122,7 +122,7 @@ record Masks(Set<String> fields) {
             }
             return hidden ? Optional.of(shown.toString()) : Optional.empty();
         } catch (IOException e) {
-            // Other formats begin with a quotation mark too, such as CSV.
+            // Other formats begin with a quotation mark too, such as CSV. With a bracket after it, it is JSON as text.
             return hidden || !beginning.group(1).equals("\"") ? Optional.of(MASK) : Optional.empty();
         }
     }

@@ -55,6 +55,9 @@ class MasksTest {
                 "iban=AT61|iban=AT61",
                 "{\"iban\":1}{\"iban\":2}|•••",
                 "{\"iban\":1|•••",
+                // JSON as text that was cut off, and JSON in a field of CSV.
+                "\"{\\\"iban\\\":\\\"AT61|•••",
+                "\"{\"\"iban\"\":1}\",2|•••",
                 // A later field with the same name does not cover an earlier one.
                 "{\"to\":{\"iban\":\"AT61\"},\"to\":1}|{\"to\":{\"iban\":\"•••\"},\"to\":1}",
                 "` \"{\\\"iban\\\":1}\"`|\"{\\\"iban\\\":\\\"•••\\\"}\"",
