@@ -8,8 +8,10 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Endpoint;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.node.ClientListener;
 import io.weirlog.server.node.ClientPort;
 import io.weirlog.server.node.Node;
+import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.tls.TestAuthority;
 import io.weirlog.tls.TlsKeys;
@@ -17,6 +19,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +45,28 @@ class ClientPortTest {
     private static final int MAX_SECONDS = 30;
 
     private final LinePort port = new LinePort();
+
+    @Test
+    void aPortThatCannotBeLinkedLeavesNothingOpen(@TempDir Path folder) throws Exception {
+        var unlinked = new ClientPort() {
+            @Override
+            public String name() {
+                return Broker.KAFKA_LISTENER;
+            }
+
+            @Override
+            public ClientListener open(InetSocketAddress address, ServedBroker broker) {
+                throw new NoClassDefFoundError("a library of another version");
+            }
+        };
+        var config =
+                new TestCluster(folder, 1, 1).with(ConfigKeys.KAFKA_PORT, "0").config(1);
+        assertThrows(
+                NoClassDefFoundError.class,
+                () -> Node.start(config, List.of(unlinked)).close());
+        // It needs the same folder and the same ports.
+        Node.start(config, List.of(port)).close();
+    }
 
     @Test
     void itServesWithItsBrokerAndAllBrokersKnowWhere(@TempDir Path folder) throws Exception {

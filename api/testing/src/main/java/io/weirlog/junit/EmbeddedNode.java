@@ -54,7 +54,8 @@ final class EmbeddedNode implements AutoCloseable {
         } catch (NodeStartException e) {
             delete(folder);
             throw new IllegalStateException("the embedded broker does not start: " + e.getMessage(), e);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            // Such as a LinkageError, where the program brings another version of a library.
             delete(folder);
             throw e;
         }

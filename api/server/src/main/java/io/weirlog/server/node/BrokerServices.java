@@ -125,7 +125,7 @@ final class BrokerServices implements AutoCloseable {
         this.openStreams = parts.opened(new OpenStreams());
         try {
             this.grpc = listen(surroundings.registry(), surroundings.access(), surroundings.kafka());
-        } catch (NodeStartException | RuntimeException e) {
+        } catch (NodeStartException | RuntimeException | Error e) {
             parts.close();
             throw e;
         }

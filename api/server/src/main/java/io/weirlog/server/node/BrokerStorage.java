@@ -76,7 +76,7 @@ final class BrokerStorage implements AutoCloseable {
         } catch (IOException e) {
             parts.close();
             throw new NodeStartException("cannot use the data directories: " + e.getMessage(), e);
-        } catch (NodeStartException | RuntimeException e) {
+        } catch (NodeStartException | RuntimeException | Error e) {
             parts.close();
             throw e;
         }

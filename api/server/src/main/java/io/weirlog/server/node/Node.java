@@ -113,7 +113,7 @@ public final class Node implements AutoCloseable {
             }
             OpenPorts.notices(config).forEach(notice -> LOG.info("{}", notice));
             LOG.info("node {} of cluster {} is ready at {}", config.nodeId(), clusterId, clientAddress());
-        } catch (NodeStartException | RuntimeException e) {
+        } catch (NodeStartException | RuntimeException | Error e) {
             parts.close();
             throw e;
         }

@@ -105,7 +105,7 @@ final class NodeBroker implements AutoCloseable {
                     broker,
                     settings,
                     new BrokerServices.Surroundings(executor, registry, access, kafka)));
-        } catch (NodeStartException | RuntimeException e) {
+        } catch (NodeStartException | RuntimeException | Error e) {
             parts.close();
             throw e;
         }
