@@ -54,7 +54,7 @@ class UncleanElectionTest {
             var lines = told.lines().map(String::strip).toList();
             assertEquals(
                     List.of(
-                            "1 partitions have no leader: t-0",
+                            "1 partition has no leader: t-0",
                             "t-0: only broker 2 has all its records, and is out of service",
                             "broker 4 ends at offset 3; an unclean election would take it",
                             "broker 3 ends at offset 1, without 2 records that broker 4 has"),

@@ -60,6 +60,7 @@ final class ClusterHealth {
                         PartitionWords.logs(one).stream().map(line -> "  " + line)));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_LEADERLESS_PARTITIONS,
+                "partition has no leader",
                 "partitions have no leader",
                 partitions(snapshot.image(), partition -> partition.leader().isEmpty()),
                 Stream.concat(explained, Stream.of(PartitionWords.ELECT)).toList());
@@ -68,18 +69,22 @@ final class ClusterHealth {
     private void addReported() {
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FAILED_DIRECTORIES,
+                "data directory is out of service",
                 "data directories are out of service",
                 found(ClusterFinding.DirectoryFailed.class, one -> "broker " + one.broker() + ": " + one.directory()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FULL_DIRECTORIES,
+                "data directory takes no appends, since no more than disk.reserve is left",
                 "data directories take no appends, since no more than disk.reserve is left",
                 found(ClusterFinding.DirectoryFull.class, one -> "broker " + one.broker() + ": " + one.directory()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_LOADING_GROUPS,
+                "broker does not serve all consumer groups yet",
                 "brokers do not serve all consumer groups yet",
                 found(
                         ClusterFinding.GroupsLoading.class,
-                        one -> "broker " + one.broker() + ": " + one.partitions() + " partitions of __offsets, for "
+                        one -> "broker " + one.broker() + ": " + one.partitions()
+                                + (one.partitions() == 1 ? " partition" : " partitions") + " of __offsets, for "
                                 + one.since()
                                         .map(Since::at)
                                         .map(begun -> Duration.between(begun, now))
@@ -88,6 +93,7 @@ final class ClusterHealth {
                                 + " s"));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_SILENT_BROKERS,
+                "broker is in service, but did not say how it is doing",
                 "brokers are in service, but did not say how they are doing",
                 found(ClusterFinding.Silent.class, one -> "broker " + one.broker()));
     }
@@ -103,14 +109,17 @@ final class ClusterHealth {
     private void addReplicas() {
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FLAPPING_REPLICAS,
+                "broker has replicas that leave the in-sync sets and join them again and again",
                 "brokers have replicas that leave the in-sync sets and join them again and again",
                 found(ClusterFinding.ReplicasFlap.class, one -> "broker " + one.broker() + " with " + one.replicas()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_UNDER_REPLICATED_PARTITIONS,
+                "partition has replicas that are not in sync",
                 "partitions have replicas that are not in sync",
                 partitions(snapshot.image(), PartitionCauses::isUnderReplicated));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FENCED_BROKERS,
+                "broker is out of service",
                 "brokers are out of service",
                 found(ClusterFinding.OutOfService.class, one -> "broker " + one.broker()));
     }
@@ -123,14 +132,15 @@ final class ClusterHealth {
                 .toList();
     }
 
-    private void add(HealthProblemKind kind, String what, List<String> named) {
-        add(kind, what, named, List.of());
+    private void add(HealthProblemKind kind, String singular, String plural, List<String> named) {
+        add(kind, singular, plural, named, List.of());
     }
 
     /// @param details lines of their own
-    private void add(HealthProblemKind kind, String what, List<String> named, List<String> details) {
+    private void add(HealthProblemKind kind, String singular, String plural, List<String> named, List<String> details) {
         if (!named.isEmpty()) {
             var first = String.join(", ", named.subList(0, Math.min(NAMED_MAX, named.size())));
+            var what = named.size() == 1 ? singular : plural;
             var message = new StringBuilder(named.size() + " " + what + ": " + first);
             message.append(named.size() > NAMED_MAX ? ", ..." : "");
             details.forEach(line -> message.append("\n  ").append(line));
