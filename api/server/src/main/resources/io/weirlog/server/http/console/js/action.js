@@ -43,7 +43,9 @@ class Action extends Component {
   /** After a new login the entries are still there. The plan is made again: time has passed, and rights may differ. */
   resume() {
     this.element.showModal();
-    if (['asking', 'planned'].includes(this.state.step)) {
+    const {step, error} = this.state;
+    // Any other error must still be read: it may say that the action has been carried out.
+    if (['asking', 'planned'].includes(step) && (!error || error.status === 401)) {
       this.setState({step: 'asking', plan: undefined, error: undefined});
       if (!this.props.fields) {
         this.plan();
