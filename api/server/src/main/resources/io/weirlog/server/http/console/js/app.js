@@ -102,7 +102,7 @@ class App extends Component {
         a({class: 'brand', href: '#/'}, 'Weirlog'),
         nav({'aria-label': 'Pages'}, ...offered().map(one =>
           a({href: '#/' + one.path, 'aria-current': one === page ? 'page' : undefined}, one.title))),
-        isLoggedIn() && button({type: 'button', class: 'plain', onClick: this.logOut}, 'Log out'),
+        isLoggedIn() && !state.stranger && button({type: 'button', class: 'plain', onClick: this.logOut}, 'Log out'),
         button({type: 'button', class: 'scheme', onClick: () => scheme(isDark() ? 'light' : 'dark')},
           span({'aria-hidden': 'true'}, '◐'), span({class: 'hidden'}, 'Light or dark'))),
       main({tabIndex: -1}, this.content(page, state)),

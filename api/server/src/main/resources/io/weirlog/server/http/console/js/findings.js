@@ -2,7 +2,7 @@
 import {Component, button, code, div, h, li, p, span, strong, ul} from './dom.js';
 import {act} from './action.js';
 import {explain} from './api.js';
-import {age, plural} from './format.js';
+import {age, ago, plural} from './format.js';
 import {Live} from './live.js';
 
 /** A command for a terminal. */
@@ -26,10 +26,14 @@ class Command extends Component {
   }
 }
 
+/** A slow append is an event; other findings last. */
+const when = ({kind, since, since_earlier: earlier}) => kind === 'APPEND_TIMES' ? ago(since)
+  : `${earlier ? 'for more than' : 'for'} ${age(since)}`;
+
 /** As `weirlog explain` has them; all but `what` may be absent. */
 export const findings = list => ul({class: 'findings'}, ...list.map(one => li({key: one.what},
   strong(one.what),
-  one.since && span({class: 'faint'}, one.since_earlier ? ' for more than ' : ' for ', age(one.since)),
+  one.since && span({class: 'faint'}, ' ', when(one)),
   one.cause && p(one.cause),
   one.remedy && p(one.remedy),
   ...(one.commands ?? []).map(text => h(Command, {key: text, text})))));

@@ -20,7 +20,7 @@ export class Login extends Component {
       h1('Log in'), why && p({role: 'status'}, why),
       this.field('user', 'User', {autocomplete: 'username', autofocus: true}),
       this.field('password', 'Password', {type: 'password', autocomplete: 'current-password'}),
-      this.field('token', 'Or a token', {type: 'password', autocomplete: 'off', hint: 'From `weirlog token create`.'}),
+      this.field('token', 'Or a token', {type: 'password', autocomplete: 'off', hint: 'From the command “weirlog token create”.'}),
       div({class: 'actions'}, button({class: 'main'}, 'Log in')),
       small({class: 'faint'}, 'It is kept in this tab only.'));
   }

@@ -28,7 +28,7 @@ const abort = (one, after) => act({
   verb: 'Abort it',
   danger: true,
   plan: async () => div(await describe(one.transactional_id),
-    p('What it has written stays invisible to those who read committed records. Its producer is told at its next request.')),
+    p('Everything it wrote stays invisible to readers of committed records. Its producer’s next request fails.')),
   apply: async () => {
     await rpc('TransactionService/AbortTransaction', {transactional_id: one.transactional_id});
     return 'It is being aborted.';

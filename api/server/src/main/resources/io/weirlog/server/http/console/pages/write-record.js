@@ -33,8 +33,9 @@ export const writeRecord = (topic, after) => act({
     if (asked.partition !== undefined && !(asked.partition < topic.partition_count)) {
       throw new Error(`${topic.name} has the partitions 0 to ${topic.partition_count - 1}.`);
     }
-    return div(p('All readers of ', strong(topic.name), ' get this record, in partition ',
-      strong(asked.partition ?? (values.key === '' ? 'of the broker’s choice' : 'of its key')), ':'),
+    return div(p('All readers of ', strong(topic.name), ' get this record, in ',
+      strong(asked.partition !== undefined ? `partition ${asked.partition}`
+        : values.key === '' ? 'a partition that the broker chooses' : 'the partition of its key'), ':'),
     whole(values.value));
   },
   apply: async values => {
