@@ -1,10 +1,32 @@
 // What people do with a page of the console: they press buttons, fill in fields, and read a plan before they do it.
 import {join} from 'node:path';
 
+const MARGIN = 24;
+
+/** Runs in the page. The test's temporary folder does not belong in the documentation. */
+function shortenFolders() {
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    texts.currentNode.data = texts.currentNode.data.replace(/(?<!\S)\/\S*(?=\/node-\d)/g, 'weirlog-data');
+  }
+}
+
 export function person(page, address, folder) {
   const dialog = page.locator('dialog[open]');
-  const photo = name => page.screenshot({path: join(folder, name + '.png'), animations: 'disabled'});
   const press = (name, within = page) => within.getByRole('button', {name, exact: true}).click();
+
+  /** An open dialog alone, otherwise the page down to the end of its content: the files stay small. */
+  async function photo(name) {
+    const options = {path: join(folder, name + '.png'), animations: 'disabled'};
+    await page.evaluate(shortenFolders);
+    if (await dialog.count() > 0) {
+      await dialog.screenshot(options);
+      return;
+    }
+    const {width, height} = page.viewportSize();
+    const end = await page.evaluate(() => document.querySelector('main').lastElementChild.getBoundingClientRect().bottom);
+    await page.screenshot({...options, clip: {x: 0, y: 0, width, height: Math.min(height, Math.ceil(end) + MARGIN)}});
+  }
 
   async function go(path, heading) {
     await page.goto(`${address}console/#/${path}`);

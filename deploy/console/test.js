@@ -13,7 +13,15 @@ mkdirSync(folder, {recursive: true});
 await browse(address, async (page, complaints) => {
   const {act, dialog, go, photo, press} = person(page, address, folder);
 
-  const write = async (key, value, header = '', name = 'write-a-record') => {
+  const call = (name, request) => page.evaluate(async ([path, body]) => {
+    const answer = await fetch('../v1/' + path, {method: 'POST', headers: {'Content-Type': 'application/json'}, body});
+    if (!answer.ok) {
+      throw new Error(await answer.text());
+    }
+    return answer.json();
+  }, [name, JSON.stringify(request)]);
+
+  const write = async (key, value, header = '', name = 'write-markup') => {
     await press('Write a record');
     await act({Key: key, Value: value, Headers: header}, /All readers of orders/, 'Write it', /Written to partition/, name);
   };
@@ -24,6 +32,10 @@ await browse(address, async (page, complaints) => {
   await page.getByRole('table', {name: 'Disks'}).locator('tbody tr').nth(2).waitFor();
   assert.match(page.url(), /\/console\/$/);
   await photo('cluster');
+  await press('Explain broker 1');
+  await dialog.getByText(/broker 1/).first().waitFor();
+  await photo('explain-a-broker');
+  await press('Close', dialog);
 
   // A command is copied where the browser has no clipboard for the page, as over plain HTTP from another machine. Meanwhile
   // so many look at the cluster that the broker has no time at first.
@@ -53,7 +65,7 @@ await browse(address, async (page, complaints) => {
 
   // Records: text stays text, JSON is laid out, bytes are shown in hexadecimal.
   await go('topics/orders', 'orders');
-  await write('ann', '{"item":"two books","price":12345678901234567890,"to":{"city":"Graz"}}', 'from: shop');
+  await write('ann', '{"item":"two books","price":12345678901234567890,"to":{"city":"Graz"}}', 'from: shop', 'write-a-record');
   await write('bob', '<img src=x onerror=alert(1)>');
   await page.getByText('<img src=x onerror=alert(1)>').waitFor();
   assert.equal(await page.locator('main img').count(), 0);
@@ -119,6 +131,7 @@ await browse(address, async (page, complaints) => {
   assert.equal(await page.getByText('There are no topics yet').count(), 0);
   await page.getByRole('link', {name: 'orders'}).waitFor();
   assert.equal(await page.getByRole('columnheader', {name: /^Topic/}).getAttribute('aria-sort'), 'ascending');
+  await photo('topics');
 
   await go('topics/orders/partitions', 'orders');
   await page.getByRole('cell', {name: '2', exact: true}).first().waitFor();
@@ -149,16 +162,37 @@ await browse(address, async (page, complaints) => {
   await press('Move leaders back');
   await act({}, /get back their preferred leader/, 'Move them', /got the preferred leader/, 'move-leaders');
 
+  // All replicas of a topic are on one broker, and are spread over the three.
+  await call('AdminService/CreateTopic', {name: 'returns', replicas: [1, 1, 1].map(id => ({broker_ids: [id]}))});
+  await go('topics/returns/partitions', 'returns');
+  await press('Spread replicas');
+  await act({}, 'Partitions that move: 2', 'Move them', /are moving/, 'spread-replicas');
+  await page.waitForFunction(() => {
+    const table = document.querySelector('main table');
+    const column = [...table.tHead.rows[0].cells].findIndex(cell => cell.textContent === 'Leader');
+    return new Set([...table.tBodies[0].rows].map(row => row.cells[column].textContent)).size === 3;
+  }, null, {polling: 200});
+
+  // A topic is deleted and created again while somebody looks at its records.
+  await call('topics/returns/records', {partition: 0, records: [{value: 'of the first topic'}]});
+  await go('topics/returns', 'returns');
+  await page.getByText('of the first topic').waitFor();
+  await call('AdminService/DeleteTopic', {name: 'returns'});
+  await call('AdminService/CreateTopic', {name: 'returns', partitions: 1});
+  await page.getByText('of the first topic').waitFor({state: 'detached'});
+  await page.getByText('No record was found.').waitFor();
+
   await go('topics/orders/configs', 'orders');
   await page.getByText('How long records are kept').waitFor();
+  await page.getByLabel('Find a config').fill('retention');
+  await page.getByText('cleanup.policy', {exact: true}).waitFor({state: 'detached'});
   await photo('configs');
   await press('retention.ms');
   await act({Value: '3600000'}, '3600000', 'Change it', /is changed/, 'alter-a-config');
 
   // A group that has read something, and is sent back.
-  await page.evaluate(() => fetch('../v1/GroupsService/CommitOffsets', {method: 'POST',
-    headers: {'Content-Type': 'application/json'}, body: JSON.stringify({group_id: 'shipping',
-      offsets: [0, 1, 2, 3].map(partition => ({topic: 'orders', partition, next_offset: '0'}))})}));
+  await call('GroupsService/CommitOffsets', {group_id: 'shipping',
+    offsets: [0, 1, 2, 3].map(partition => ({topic: 'orders', partition, next_offset: '0'}))});
   await go('groups', 'Groups');
   await page.getByRole('cell', {name: 'empty'}).waitFor();
   await photo('groups');
@@ -170,20 +204,17 @@ await browse(address, async (page, complaints) => {
   await go('groups/billing', 'billing');
   await page.getByText('invoices 0–2').waitFor();
   await photo('group');
+  await go('groups', 'Groups');
+  await press('Create a group');
+  await act({Name: 'audit', Topic: 'orders'}, '4 partitions', 'Create it', /audit is there/, 'create-a-group');
 
   await go('transactions', 'Transactions');
   await page.getByText('Nobody has used transactions yet.').waitFor();
-  await page.evaluate(() => fetch('../v1/TransactionService/InitTransactions', {method: 'POST',
-    headers: {'Content-Type': 'application/json'}, body: JSON.stringify({transactional_id: 'payments'})}));
-  await page.getByText('payments').waitFor();
+  const {producer_id, producer_epoch} = await call('TransactionService/InitTransactions', {transactional_id: 'payments'});
+  await call('GroupsService/CommitOffsets', {group_id: 'paying', offsets: [{topic: 'orders', next_offset: '0'}],
+    transaction: {transactional_id: 'payments', producer_id, producer_epoch}});
+  await page.getByRole('button', {name: 'Abort', exact: true}).waitFor();
   await photo('transactions');
-  await page.evaluate(async () => {
-    const call = (name, request) => fetch('../v1/' + name, {method: 'POST', headers: {'Content-Type': 'application/json'},
-      body: JSON.stringify(request)}).then(answer => answer.json());
-    const {producer_id, producer_epoch} = await call('TransactionService/InitTransactions', {transactional_id: 'payments'});
-    await call('GroupsService/CommitOffsets', {group_id: 'paying', offsets: [{topic: 'orders', next_offset: '0'}],
-      transaction: {transactional_id: 'payments', producer_id, producer_epoch}});
-  });
   await press('Abort');
   await act({}, /stays invisible/, 'Abort it', /is being aborted/, 'abort-a-transaction');
   await page.getByRole('cell', {name: 'aborted', exact: true}).waitFor();
@@ -219,6 +250,7 @@ await browse(address, async (page, complaints) => {
     await photo('phone-' + path.split('/')[0] + (path.includes('/') ? '-one' : ''));
   }
   await page.setViewportSize(WIDE);
+  await press('Light or dark');
 
   await go('groups/shipping', 'shipping');
   await press('Delete the group');
@@ -226,6 +258,22 @@ await browse(address, async (page, complaints) => {
   await go('topics/orders', 'orders');
   await press('Delete');
   await act({'Name of the topic': 'orders'}, /Nobody can bring them back/, 'Delete it', /is deleted/, 'delete-a-topic');
+
+  // A cluster of 100 brokers, made of copies of the first one. The last can be reached, on a phone too.
+  for (const [name, list] of [['DescribeCluster', 'brokers'], ['ListDirectories', 'directories']]) {
+    const real = await call('ClusterService/' + name, {});
+    const copies = Array.from({length: 100}, (_, i) => ({...real[list][0], broker_id: i + 1, fenced: i === 99}));
+    await page.route('**/' + name, route => route.fulfill({json: {...real, [list]: copies}}));
+  }
+  await go('cluster', 'Cluster');
+  await page.getByRole('table', {name: 'Disks'}).locator('tbody tr').nth(99).waitFor();
+  await page.getByRole('table', {name: 'Brokers'}).locator('tbody tr').nth(99).getByText('out of service').waitFor();
+  await page.setViewportSize(PHONE);
+  await page.getByRole('button', {name: 'Move leaders away from broker 100'}).click({trial: true});
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), '100 brokers are too wide');
+  await page.setViewportSize(WIDE);
+  await page.unrouteAll();
+  await go('topics', 'Topics');
 
   // Where the broker wants to know who it is.
   const shown = [];
@@ -259,6 +307,20 @@ await browse(address, async (page, complaints) => {
   await press('Log in');
   await dialog.getByRole('button', {name: 'Show the plan'}).waitFor();
   await act({}, /is created with/, 'Create it', /late is there/, 'create-after-a-login');
+
+  // The login expires while an error is shown. The error stays: it may say that the action was carried out.
+  await press('Create a topic');
+  await dialog.getByLabel('Name').fill('unsure');
+  await press('Show the plan', dialog);
+  await dialog.getByText(/is created with/).waitFor();
+  await page.route('**/CreateTopic', route => route.fulfill({status: 408, json: {error: {message: 'it may have been created'}}}), {times: 1});
+  await press('Create it', dialog);
+  await dialog.getByText('it may have been created').waitFor();
+  await page.route('**/MeasureTopics', route => route.fulfill({status: 401, json: {error: {message: 'the token has expired'}}}), {times: 1});
+  await page.getByLabel('Or a token').fill('wlt_secret');
+  await press('Log in');
+  await dialog.getByText('it may have been created').waitFor();
+  await press('Cancel', dialog);
   await press('Log out');
   await page.getByRole('heading', {level: 1, name: 'Log in'}).waitFor();
 
