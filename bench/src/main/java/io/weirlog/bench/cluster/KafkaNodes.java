@@ -106,6 +106,11 @@ public final class KafkaNodes implements Nodes {
     }
 
     @Override
+    public Path folder() {
+        return folder;
+    }
+
+    @Override
     public int count() {
         return nodes;
     }

@@ -83,9 +83,14 @@ public final class NodeProcess {
         return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
+    /// Where Linux tells of it.
+    Path procFolder() {
+        return Path.of("/proc", Long.toString(process.pid()));
+    }
+
     /// Memory of the machine that it holds, in bytes.
     public long residentBytes() throws IOException {
-        for (var line : Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status"))) {
+        for (var line : Files.readAllLines(procFolder().resolve("status"))) {
             if (line.startsWith("VmRSS:")) {
                 return 1024 * Long.parseLong(line.replaceAll("[^0-9]", ""));
             }

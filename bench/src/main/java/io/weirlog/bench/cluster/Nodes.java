@@ -1,6 +1,7 @@
 package io.weirlog.bench.cluster;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
@@ -14,6 +15,9 @@ public interface Nodes extends AutoCloseable {
     void start(int id) throws IOException, InterruptedException;
 
     NodeProcess process(int id);
+
+    /// Where all of them keep their data.
+    Path folder();
 
     /// Processor time that all have used so far.
     default Duration cpu() {

@@ -142,6 +142,11 @@ public final class WeirlogNodes implements Nodes {
     }
 
     @Override
+    public Path folder() {
+        return folder;
+    }
+
+    @Override
     public int count() {
         return roles.size();
     }

@@ -62,13 +62,7 @@ public final class All implements Callable<Integer> {
     /// How much is done for each figure.
     ///
     /// @param transactions how long each kind of them is measured
-    private record Effort(
-            int rounds,
-            int mebibytes,
-            int warmUpMebibytes,
-            Duration warmUp,
-            Duration measured,
-            Duration transactions) {}
+    private record Effort(int rounds, Cases.Amount amount, Duration warmUp, Duration measured, Duration transactions) {}
 
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new All()).execute(arguments));
@@ -78,11 +72,14 @@ public final class All implements Callable<Integer> {
     public Integer call() throws Exception {
         var effort = quick
                 ? new Effort(
-                        rounds.orElse(1), 64, 64, Duration.ofSeconds(5), Duration.ofSeconds(8), Duration.ofSeconds(2))
+                        rounds.orElse(1),
+                        new Cases.Amount(32, 64, 1),
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(8),
+                        Duration.ofSeconds(2))
                 : new Effort(
                         rounds.orElse(3),
-                        512,
-                        256,
+                        new Cases.Amount(256, 512, 3),
                         Duration.ofSeconds(20),
                         Duration.ofSeconds(15),
                         Duration.ofSeconds(4));
@@ -117,7 +114,7 @@ public final class All implements Callable<Integer> {
         try (var contender = Contenders.start(name, folder, cases.nodes())) {
             // The larger records last: what is measured after them finds a warm cluster.
             for (var bytes : everything ? List.of(SMALL_RECORD_BYTES, RECORD_BYTES) : List.of(RECORD_BYTES)) {
-                cases.throughput(name, contender, bytes, effort.mebibytes(), effort.warmUpMebibytes());
+                cases.throughput(name, contender, bytes, effort.amount());
             }
             if (everything) {
                 cases.latency(name, contender, RECORD_BYTES, RATE, effort.warmUp(), effort.measured());
@@ -145,8 +142,8 @@ public final class All implements Callable<Integer> {
                 contender.createTopic("size", partitions, 1);
                 var writing = cases(new Figures(List.of(), ""), 1).writing(Duration.ofMillis(5), 256 * 1024);
                 var workload = new Workload(contender, "size", RECORD_BYTES);
-                workload.produce(writing, ((long) effort.warmUpMebibytes() << 20) / RECORD_BYTES);
-                var measured = workload.produce(writing, ((long) effort.mebibytes() << 20) / RECORD_BYTES);
+                workload.produce(writing, ((long) effort.amount().warmUpMebibytes() << 20) / RECORD_BYTES);
+                var measured = workload.produce(writing, ((long) effort.amount().mebibytes() << 20) / RECORD_BYTES);
                 System.out.printf(
                         Locale.ROOT,
                         "| %,d | %,.0f | %.2f |%n",

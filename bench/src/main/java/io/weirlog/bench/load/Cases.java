@@ -1,22 +1,32 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.Figures;
+import io.weirlog.bench.cluster.Folders;
+import io.weirlog.bench.cluster.ThreadUse;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /// What is measured of a cluster under load.
 ///
 /// @param nodes and replicas of each partition
 record Cases(Figures figures, int nodes, int partitions, String acks, Compression compression, boolean idempotent) {
+    static final String CPU_EACH = "CPU µs per node and record";
+    static final String SWITCHES_EACH = "context switches per node and record";
+
+    /// Threads that use less than one part in so many are not listed.
+    private static final int THREADS_TOLD_FROM = 50;
+
     private static final int FULL_BATCH_BYTES = 256 * 1024;
     private static final int DEFAULT_BATCH_BYTES = 128 * 1024;
     /// Small, so that each node has handled many requests, and their code is compiled, before something is measured.
     private static final int WARM_UP_BATCH_BYTES = 16 * 1024;
     private static final Duration DEFAULT_LINGER = Duration.ofMillis(5);
-    private static final String TRANSACTIONS = "transactions";
     private static final List<Duration> COMMIT_INTERVALS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
     /// Long enough for nothing to be left of the transaction before.
     private static final Duration COMMIT_APART = Duration.ofMillis(50);
@@ -30,21 +40,46 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         return writing(Duration.ZERO, DEFAULT_BATCH_BYTES);
     }
 
-    private Workload workload(Contender contender, String topic, int recordBytes) throws Exception {
-        contender.createTopic(topic, partitions, nodes);
-        return new Workload(contender, topic, recordBytes);
+    private interface Use {
+        void of(Workload workload) throws Exception;
     }
 
+    /// Uses a new topic, and deletes it afterwards. So the disk has nothing left to write during the next
+    /// measurement, which gets the same pages of memory: in a virtual machine a page's first use can cost ten
+    /// times as much.
+    private void withTopic(Contender contender, String topic, int recordBytes, Use use) throws Exception {
+        contender.createTopic(topic, partitions, nodes);
+        use.of(new Workload(contender, topic, recordBytes));
+        contender.deleteTopic(topic);
+        Folders.awaitGone(contender.nodes().folder(), topic);
+    }
+
+    /// How much is written and read of each size of records.
+    ///
+    /// @param warmUpMebibytes in small batches, before all else
+    /// @param mebibytes in each pass
+    /// @param passes that are measured, after one that is not
+    record Amount(int warmUpMebibytes, int mebibytes, int passes) {}
+
     /// Writes, then reads.
-    void throughput(String name, Contender contender, int recordBytes, int mebibytes, int warmUpMebibytes)
-            throws Exception {
-        var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
-        var warmUp = workload(contender, "warm-up-" + recordBytes, recordBytes);
-        warmUp.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records(warmUpMebibytes, recordBytes));
-        warmUp.consume(records(warmUpMebibytes, recordBytes));
-        var workload = workload(contender, "throughput-" + recordBytes, recordBytes);
-        add("produce " + recordBytes + " B", name, workload.produce(writing, records(mebibytes, recordBytes)));
-        add("consume " + recordBytes + " B", name, workload.consume(records(mebibytes, recordBytes)));
+    void throughput(String name, Contender contender, int recordBytes, Amount amount) throws Exception {
+        withTopic(contender, "warm-up-" + recordBytes, recordBytes, workload -> {
+            var records = records(amount.warmUpMebibytes(), recordBytes);
+            workload.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records);
+            workload.consume(records);
+        });
+        var records = records(amount.mebibytes(), recordBytes);
+        for (var pass = 0; pass <= amount.passes(); pass++) {
+            var counts = pass > 0;
+            withTopic(contender, "throughput-" + recordBytes + "-" + pass, recordBytes, workload -> {
+                var produced = workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
+                var consumed = workload.consume(records);
+                if (counts) {
+                    add("produce " + recordBytes + " B", name, produced);
+                    add("consume " + recordBytes + " B", name, consumed);
+                }
+            });
+        }
     }
 
     private void add(String row, String name, Measured measured) {
@@ -57,14 +92,34 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     void latency(String name, Contender contender, int recordBytes, int rate, Duration warmUp, Duration measured)
             throws Exception {
-        var writing = writingAtOnce();
-        var workload = workload(contender, "latency-" + rate, recordBytes);
-        workload.latency(writing, rate, warmUp);
-        var micros = workload.latency(writing, rate, measured);
-        var row = latencyRow(recordBytes, rate);
-        figures.add(row + "p50 ms", name, micros.getValueAtPercentile(50) / 1e3);
-        figures.add(row + "p99 ms", name, micros.getValueAtPercentile(99) / 1e3);
-        figures.add(row + "p99.9 ms", name, micros.getValueAtPercentile(99.9) / 1e3);
+        withTopic(contender, "latency-" + rate, recordBytes, workload -> {
+            workload.latency(writingAtOnce(), rate, warmUp);
+            var before = ThreadUse.of(contender.nodes());
+            var micros = workload.latency(writingAtOnce(), rate, measured);
+            var used = ThreadUse.of(contender.nodes()).since(before);
+            var row = latencyRow(recordBytes, rate);
+            figures.add(row + "p50 ms", name, micros.getValueAtPercentile(50) / 1e3);
+            figures.add(row + "p99 ms", name, micros.getValueAtPercentile(99) / 1e3);
+            figures.add(row + "p99.9 ms", name, micros.getValueAtPercentile(99.9) / 1e3);
+            addUse(row, name, used, micros.getTotalCount() * nodes);
+        });
+    }
+
+    /// @param appends over all nodes
+    private void addUse(String row, String name, Map<String, ThreadUse.Use> byThread, long appends) {
+        var all = byThread.values().stream().reduce(ThreadUse.Use.NONE, ThreadUse.Use::plus);
+        figures.add(row + CPU_EACH, name, all.cpuNanos() / 1e3 / appends);
+        figures.add(row + SWITCHES_EACH, name, (double) all.switches() / appends);
+        byThread.forEach((thread, use) -> {
+            if (use.cpuNanos() * THREADS_TOLD_FROM >= all.cpuNanos()) {
+                System.err.printf(
+                        Locale.ROOT,
+                        "  %-16s %6.1f µs and %5.2f switches per node and record%n",
+                        thread,
+                        use.cpuNanos() / 1e3 / appends,
+                        (double) use.switches() / appends);
+            }
+        });
     }
 
     static String latencyRow(int recordBytes, int rate) {
@@ -73,22 +128,36 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     /// Transactions as large as they get in some time, and small ones over all partitions.
     void transactions(String name, Contender contender, int recordBytes, Duration measured) throws Exception {
-        // There is no other way to write them.
-        var writing = new Writing("all", compression, DEFAULT_LINGER, FULL_BATCH_BYTES, true);
-        var workload = workload(contender, TRANSACTIONS, recordBytes);
-        try (var writer = contender.transactionalWriter(TRANSACTIONS, writing)) {
-            var load = new TransactionLoad(contender.nodes(), workload, writer);
-            load.write(COMMIT_INTERVALS.getFirst(), measured.multipliedBy(2)); // Warms up.
-            for (var interval : COMMIT_INTERVALS) {
+        withTransactions(contender, "transactions-warm-up", recordBytes, load -> {
+            load.commit(partitions, Duration.ZERO, measured);
+            load.write(COMMIT_INTERVALS.getFirst(), measured);
+        });
+        for (var interval : COMMIT_INTERVALS) {
+            withTransactions(contender, "transactions-" + interval.toMillis(), recordBytes, load -> {
                 var written = load.write(interval, measured);
                 var row = transactionsRow(recordBytes, interval);
                 figures.add(row + "records/s", name, written.measured().recordsPerSecond());
                 figures.add(row + "ms each", name, written.millisPerTransaction());
-            }
+            });
+        }
+        withTransactions(contender, "transactions-small", recordBytes, load -> {
             addCommits(commitRow(partitions), name, load.commit(partitions, COMMIT_APART, measured));
             addCommits(
                     "the same without a pause between them, ", name, load.commit(partitions, Duration.ZERO, measured));
-        }
+        });
+    }
+
+    private void withTransactions(Contender contender, String topic, int recordBytes, Consumer<TransactionLoad> use)
+            throws Exception {
+        // There is no other way to write them.
+        var writing = new Writing("all", compression, DEFAULT_LINGER, FULL_BATCH_BYTES, true);
+        withTopic(contender, topic, recordBytes, workload -> {
+            try (var writer = contender.transactionalWriter(topic, writing)) {
+                var load = new TransactionLoad(contender.nodes(), workload, writer);
+                load.writeToEach(partitions); // Connects, and looks up the leaders.
+                use.accept(load);
+            }
+        });
     }
 
     private void addCommits(String row, String name, Histogram micros) {

@@ -60,6 +60,9 @@ interface Contender extends AutoCloseable {
     /// @param replicas 3 of them have to be two in sync
     void createTopic(String topic, int partitions, int replicas) throws Exception;
 
+    /// Its files go a moment later.
+    void deleteTopic(String topic) throws Exception;
+
     Writer writer(String topic, Writing writing);
 
     /// @param writing with the acks `all`, and idempotent

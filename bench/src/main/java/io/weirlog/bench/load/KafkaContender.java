@@ -53,8 +53,12 @@ final class KafkaContender implements Contender {
         var nodes = new KafkaNodes(
                 folder,
                 count,
-                // Its defaults, but for fewer than three nodes, which could keep no transactions.
+                // Its defaults, except that fewer than three nodes keep transactions, and deleted topics go at once.
                 Map.of(
+                        "log.segment.delete.delay.ms",
+                        "100",
+                        "log.initial.task.delay.ms",
+                        "100",
                         "transaction.state.log.replication.factor",
                         Integer.toString(Math.min(count, 3)),
                         "transaction.state.log.min.isr",
@@ -110,6 +114,11 @@ final class KafkaContender implements Contender {
         } catch (ExecutionException e) {
             return false;
         }
+    }
+
+    @Override
+    public void deleteTopic(String topic) throws Exception {
+        admin.deleteTopics(List.of(topic)).all().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     private TopicDescription describe(String topic) throws ExecutionException, InterruptedException, TimeoutException {

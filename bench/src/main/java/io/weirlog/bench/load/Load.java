@@ -55,10 +55,13 @@ public final class Load implements Callable<Integer> {
     @Option(names = "--record-bytes", split = ",", defaultValue = "100,1024", description = "Sizes of record values.")
     private List<Integer> recordBytes = List.of();
 
-    @Option(names = "--mebibytes", defaultValue = "512", description = "How much is moved, of each size.")
+    @Option(names = "--mebibytes", defaultValue = "512", description = "How much is moved in a pass.")
     private int mebibytes;
 
-    @Option(names = "--warm-up-mebibytes", defaultValue = "1024", description = "How much is moved before.")
+    @Option(names = "--passes", defaultValue = "3", description = "Of each size in a round, after one to warm up.")
+    private int passes;
+
+    @Option(names = "--warm-up-mebibytes", defaultValue = "256", description = "Moved in small batches before that.")
     private int warmUpMebibytes;
 
     @Option(names = "--acks", defaultValue = "all", description = "none, leader or all; default ${DEFAULT-VALUE}.")
@@ -125,9 +128,9 @@ public final class Load implements Callable<Integer> {
             }
         }
         System.out.printf(
-                "%d nodes, %d partitions, acks=%s, idempotent=%s, compression=%s; medians of %d rounds, in each %d MiB"
-                        + " after %d MiB (lowest–highest, ×: of Kafka's)%n%n",
-                nodes, partitions, acks, idempotent, compression, rounds, mebibytes, warmUpMebibytes);
+                "%d nodes, %d partitions, acks=%s, idempotent=%s, compression=%s; medians of %d rounds, in each %d times"
+                        + " %d MiB (lowest–highest, ×: of Kafka's)%n%n",
+                nodes, partitions, acks, idempotent, compression, rounds, passes, mebibytes);
         figures.print(System.out);
         return CommandLine.ExitCode.OK;
     }
@@ -144,7 +147,7 @@ public final class Load implements Callable<Integer> {
         try (var contender = Contenders.start(name, folder, nodes)) {
             if (cases.contains(Case.THROUGHPUT)) {
                 for (var bytes : recordBytes) {
-                    measured.throughput(name, contender, bytes, mebibytes, warmUpMebibytes);
+                    measured.throughput(name, contender, bytes, new Cases.Amount(warmUpMebibytes, mebibytes, passes));
                 }
             }
             if (cases.contains(Case.LATENCY)) {

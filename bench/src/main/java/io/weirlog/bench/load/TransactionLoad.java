@@ -47,6 +47,15 @@ final class TransactionLoad {
         return new Written(watch.stop(records, records * workload.value(0).length), transactions);
     }
 
+    /// Writes one record to each partition and commits.
+    void writeToEach(int partitions) {
+        writer.write(transaction -> {
+            for (var partition = 0; partition < partitions; partition++) {
+                transaction.send(partition, workload.value(next++));
+            }
+        });
+    }
+
     /// Writes one record to each partition and commits, again and again.
     ///
     /// @param interval from the beginning of one transaction to that of the next, unless it takes longer
@@ -56,11 +65,7 @@ final class TransactionLoad {
         var endNanos = System.nanoTime() + duration.toNanos();
         while (System.nanoTime() - endNanos < 0) {
             var begunNanos = System.nanoTime();
-            writer.write(transaction -> {
-                for (var partition = 0; partition < partitions; partition++) {
-                    transaction.send(partition, workload.value(next++));
-                }
-            });
+            writeToEach(partitions);
             micros.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos));
             Workload.awaitNanos(begunNanos + interval.toNanos());
         }

@@ -113,6 +113,11 @@ final class WeirlogContender implements Contender {
     }
 
     @Override
+    public void deleteTopic(String topic) {
+        client.admin().deleteTopic(topic);
+    }
+
+    @Override
     public Writer writer(String topic, Writing writing) {
         var producer = client.producer(options(writing));
         return new Writer() {
