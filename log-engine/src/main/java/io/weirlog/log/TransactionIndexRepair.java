@@ -21,8 +21,8 @@ final class TransactionIndexRepair {
 
     /// @param parts all of the log up to somewhere
     /// @param indexed the base offsets of segments that have an index
-    /// @param abortedCounts the entries that the indexes had at a clean stop, by base offset. Without them a lost index
-    ///     looks like a segment without aborted transactions, and aborted records would be read as committed (P3)
+    /// @param abortedCounts the entries that the indexes had at a clean stop, by base offset. Without them a lost
+    ///     index looks like a segment without aborts, and aborted records would be read as committed (P3)
     void mend(List<LogProducers.Part> parts, List<Long> indexed, Map<Long, Integer> abortedCounts) throws IOException {
         for (var i = 0; i < parts.size(); i++) {
             var baseOffset = parts.get(i).segment().baseOffset();

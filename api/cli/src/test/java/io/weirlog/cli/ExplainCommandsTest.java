@@ -54,9 +54,7 @@ class ExplainCommandsTest {
     @Test
     void eachQuestionHasAnAnswer() {
         assertEquals(
-                List.of(
-                        "orders-0 is led by broker 1; 1 of 1 replica in sync",
-                        "no problems found"),
+                List.of("orders-0 is led by broker 1; 1 of 1 replica in sync", "no problems found"),
                 done("explain partition orders 0"));
         assertEquals(
                 "topic orders has 2 partitions: 2 with a leader, 2 with all replicas in sync",

@@ -149,9 +149,7 @@ class LoginTest {
                 List.of("allowed: admin is a super user (auth.super.users)"),
                 done("acl explain admin --write orders", login));
         assertEquals(
-                List.of(
-                        "it is allowed: admin may do everything (auth.super.users)",
-                        "no problems found"),
+                List.of("it is allowed: admin may do everything (auth.super.users)", "no problems found"),
                 done("explain user admin --write orders", login));
         done("acl add admin --operation alter:cluster", login);
         // They can change rules afterwards, so nobody asks whether they mean it.

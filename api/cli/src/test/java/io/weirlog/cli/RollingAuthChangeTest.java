@@ -81,7 +81,8 @@ class RollingAuthChangeTest {
         List<CompletableFuture<?>> sends = new ArrayList<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             values.add(partition + "-" + written++);
-            sends.add(producer.send(ProducerRecord.of("orders", values.getLast()).toPartition(partition)));
+            sends.add(
+                    producer.send(ProducerRecord.of("orders", values.getLast()).toPartition(partition)));
         }
         sends.forEach(CompletableFuture::join);
         List<String> read = new ArrayList<>();

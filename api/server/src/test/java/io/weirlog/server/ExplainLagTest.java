@@ -13,6 +13,7 @@ import io.weirlog.v1.Finding;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.PartitionSubject;
 import io.weirlog.v1.Replicas;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +38,7 @@ class ExplainLagTest {
                 .with(LEADER, ConfigKeys.INTERNAL_HOST, "127.0.0.1")
                 .with(LEADER, ConfigKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
         int port = cluster.config(LEADER).network().internalPort();
-        var leaderAddress = new InetSocketAddress("127.0.0.1", port);
+        var leaderAddress = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
         try (var proxy = new LossyProxy(new InetSocketAddress(PROXY_HOST, port), leaderAddress);
                 cluster) {
             cluster.start(FOLLOWER, LEADER);

@@ -114,8 +114,8 @@ class MixedAuthModesTest {
                 .setSha256(ByteString.copyFrom(hash))
                 .setLifetime(Duration.newBuilder().setSeconds(3600))
                 .build());
-        await(() -> isServed(() -> AdminServiceGrpc.newBlockingStub(as(user, ON))
-                .listTopics(ListTopicsRequest.getDefaultInstance())));
+        await(() -> isServed(() ->
+                AdminServiceGrpc.newBlockingStub(as(user, ON)).listTopics(ListTopicsRequest.getDefaultInstance())));
     }
 
     private static boolean isServed(Runnable call) {
@@ -228,7 +228,8 @@ class MixedAuthModesTest {
                         .build());
         await(() -> read.size() == PARTITIONS);
         assertFalse(end.isDone());
-        var _ = access().deleteUser(DeleteUserRequest.newBuilder().setName("eva").build());
+        var _ = access().deleteUser(
+                        DeleteUserRequest.newBuilder().setName("eva").build());
         assertEquals(ErrorReason.ERROR_REASON_LOGIN_EXPIRED, end.get(20, TimeUnit.SECONDS));
     }
 }

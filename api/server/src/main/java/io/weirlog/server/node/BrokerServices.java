@@ -121,7 +121,9 @@ final class BrokerServices implements AutoCloseable {
         this.settings = settings;
         this.executor = surroundings.executor();
         this.producerIds = new ProducerIds(
-                config.nodeId(), metadata.requests(), surroundings.access().guard().isOn());
+                config.nodeId(),
+                metadata.requests(),
+                surroundings.access().guard().isOn());
         this.openStreams = parts.opened(new OpenStreams());
         try {
             this.grpc = listen(surroundings.registry(), surroundings.access(), surroundings.kafka());

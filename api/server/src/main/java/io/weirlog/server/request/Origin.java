@@ -19,10 +19,10 @@ import io.grpc.inprocess.InProcessSocketAddress;
 import io.weirlog.metadata.access.QuotaKey;
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Where a call comes from, and for whom it is made. It is in the gRPC context of the call.
 public final class Origin {

@@ -45,7 +45,8 @@ final class PlainPasswords {
         var keys = new ScramKeys(passwords.mechanism(user));
         var known = passwords.find(user, keys.mechanism());
         var salt = known.credential().salt().toByteArray();
-        var stored = work.run(() -> keys.storedKey(password, salt, known.credential().iterations()));
+        var stored =
+                work.run(() -> keys.storedKey(password, salt, known.credential().iterations()));
         if (!known.credential().storedKey().isEqualTo(stored) || !known.real()) {
             throw BrokerLogins.wrongPassword();
         }

@@ -40,7 +40,14 @@ class GroupRecordCodecTest {
     private static final List<GroupRecord> RECORDS = List.of(
             new GroupRecord.GroupChanged(
                     GROUP,
-                    new GroupMeta(7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(new UUID(5, 6)), 3, List.of(new MemberId("former")))),
+                    new GroupMeta(
+                            7,
+                            OptionalLong.of(1_000),
+                            AssignorKind.RANGE,
+                            12,
+                            List.of(new UUID(5, 6)),
+                            3,
+                            List.of(new MemberId("former")))),
             new GroupRecord.GroupChanged(
                     GROUP, new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, List.of())),
             new GroupRecord.GroupRemoved(GROUP),
@@ -143,7 +150,8 @@ class GroupRecordCodecTest {
                 "080710e8071803200c",
                 "2a10000000000000000500000000000000063003",
                 new GroupRecord.GroupChanged(
-                        GROUP, new GroupMeta(7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, List.of())),
+                        GROUP,
+                        new GroupMeta(7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, List.of())),
                 RECORDS.get(0));
         assertValue(
                 "084d10031a0e646f6e6520627920686f73742d31208827280c",

@@ -342,7 +342,8 @@ class SecuredCallsTest {
                         .build());
         var sequence = ProducerSequence.newBuilder().setProducerId(producer.getProducerId());
         var records = append(0, "orders").getAppend().getRecords();
-        var append = AppendRequest.newBuilder().setTopic("orders").setPartition(0).setRecords(records);
+        var append =
+                AppendRequest.newBuilder().setTopic("orders").setPartition(0).setRecords(records);
 
         var fencing = append.setProducer(sequence.setProducerEpoch(100)).build();
         assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, reason(() -> rival.append(fencing)));
@@ -358,9 +359,8 @@ class SecuredCallsTest {
         var written = TransactionServiceGrpc.newBlockingStub(shop)
                 .write(WriteRequest.newBuilder()
                         .setRequestId(ByteString.copyFromUtf8("0123456789abcdef"))
-                        .addRecords(TopicRecords.newBuilder()
-                                .setTopic("orders")
-                                .addAllRecords(records.getRecordsList()))
+                        .addRecords(
+                                TopicRecords.newBuilder().setTopic("orders").addAllRecords(records.getRecordsList()))
                         .build());
         assertEquals(1, written.getRecordsCount());
     }

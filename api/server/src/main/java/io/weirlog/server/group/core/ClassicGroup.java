@@ -153,7 +153,7 @@ final class ClassicGroup {
     }
 
     /// Refuses a static member whose place another process has taken, under this coordinator or an earlier one. It
-    /// knows the present generation, so it would otherwise count as a returning member and fence its successor (G3).
+    /// knows the present generation, so it would count as a returning member and fence its successor (G3).
     Optional<GroupReply.Refused> replaced(MemberId member, Optional<InstanceId> instance) {
         if (!isReturning() || !meta().replacedMembers().contains(member)) {
             return Optional.empty();
