@@ -55,6 +55,12 @@ public final class Figures {
                 : OptionalDouble.of(median(values) / median(peers));
     }
 
+    /// Empty if it was not measured.
+    public OptionalDouble median(String row, String contender) {
+        var values = rows.getOrDefault(row, Map.of()).getOrDefault(contender, List.of());
+        return values.isEmpty() ? OptionalDouble.empty() : OptionalDouble.of(median(values));
+    }
+
     private String cell(Map<String, List<Double>> byContender, String contender) {
         var values = byContender.getOrDefault(contender, List.of());
         if (values.isEmpty()) {

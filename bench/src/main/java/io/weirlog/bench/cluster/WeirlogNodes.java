@@ -3,6 +3,7 @@ package io.weirlog.bench.cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,9 +46,16 @@ public final class WeirlogNodes implements Nodes {
         this.ports = Ports.free(PORTS_EACH * roles.size());
     }
 
+    /// So many nodes, each a controller and a broker, that are ready.
+    public static WeirlogNodes started(Path folder, int count, Map<String, String> settings, Extras extras)
+            throws IOException, InterruptedException {
+        var nodes = new WeirlogNodes(folder, Collections.nCopies(count, "controller,broker"), settings, extras);
+        nodes.startAll();
+        return nodes;
+    }
+
     /// Makes an authority and a certificate for all nodes, as a user would, and returns the settings that name them.
-    /// The
-    /// authority is the file `ca.crt`.
+    /// The authority is the file `ca.crt`.
     public static Map<String, String> tls(Path folder) throws IOException, InterruptedException {
         var command = List.of(launcher().toString(), "tls", "init", folder.toString(), "--node", "127.0.0.1");
         NodeProcess.start(command, home(), folder.resolveSibling("tls.out")).awaitEnd(READY_SECONDS_MAX);

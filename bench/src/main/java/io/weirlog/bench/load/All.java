@@ -1,5 +1,10 @@
 package io.weirlog.bench.load;
 
+import static io.weirlog.bench.load.Contenders.FSYNC;
+import static io.weirlog.bench.load.Contenders.KAFKA;
+import static io.weirlog.bench.load.Contenders.KAFKA_PORT;
+import static io.weirlog.bench.load.Contenders.PAGE_CACHE;
+
 import io.weirlog.bench.Figures;
 import io.weirlog.bench.cluster.Folders;
 import io.weirlog.record.Compression;
@@ -19,26 +24,24 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = "Measure three nodes and one beside Kafka, and what size costs; tell which goals are met.")
 public final class All implements Callable<Integer> {
-    private static final String FSYNC = "weirlog fsync";
-    private static final String PAGE_CACHE = "weirlog page-cache";
-    /// Kafka's own clients with Weirlog's brokers.
-    private static final String KAFKA_PORT = "kafka port page-cache";
-    private static final List<String> CONTENDERS = List.of(FSYNC, PAGE_CACHE, KAFKA_PORT, Contenders.KAFKA);
     private static final int RECORD_BYTES = 1024;
     private static final int SMALL_RECORD_BYTES = 100;
     private static final int RATE = 1_000;
     private static final int PARTITIONS = 6;
-    /// Over how many partitions the same load is spread.
-    private static final int[] SIZES = {1, 5_000};
+    /// Small records take longer for the same bytes.
+    private static final int SMALL_RECORDS_PART = 4;
 
     private static final Goals GOALS = withGoalsOfKafkaPort(new Goals())
             .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", KAFKA_PORT)
             .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p99 ms", KAFKA_PORT)
-            .atLeast(1.3, "produce 100 B, records/s", KAFKA_PORT)
             .atMost(0.5, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", PAGE_CACHE)
             .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", FSYNC)
             .atMost(0.5, Cases.latencyRow(RECORD_BYTES, RATE) + "p99 ms", PAGE_CACHE)
             .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p99 ms", FSYNC)
+            .below(100, Cases.latencyRow(RECORD_BYTES, RATE) + Cases.CPU_EACH, PAGE_CACHE)
+            .below(100, Cases.latencyRow(RECORD_BYTES, RATE) + Cases.CPU_EACH, FSYNC)
+            .below(4, Cases.latencyRow(RECORD_BYTES, RATE) + Cases.SWITCHES_EACH, PAGE_CACHE)
+            .below(4, Cases.latencyRow(RECORD_BYTES, RATE) + Cases.SWITCHES_EACH, FSYNC)
             .atLeast(2, "produce 100 B, records/s", PAGE_CACHE)
             .atLeast(1.5, "produce 100 B, records/s", FSYNC)
             .atLeast(2, "produce 1024 B, records/s", PAGE_CACHE)
@@ -56,13 +59,14 @@ public final class All implements Callable<Integer> {
     @Option(names = "--quick", description = "One short round: says whether all works, and little about speed.")
     private boolean quick;
 
-    @Option(names = "--rounds", description = "Each on fresh clusters; default 3.")
+    @Option(names = "--rounds", description = "Default 5.")
     private Optional<Integer> rounds = Optional.empty();
 
     /// How much is done for each figure.
     ///
+    /// @param warmUp of each node: those of a cluster share the processors
     /// @param transactions how long each kind of them is measured
-    private record Effort(int rounds, Cases.Amount amount, Duration warmUp, Duration measured, Duration transactions) {}
+    private record Effort(int rounds, int mebibytes, Duration warmUp, Duration latency, Duration transactions) {}
 
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new All()).execute(arguments));
@@ -71,57 +75,41 @@ public final class All implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         var effort = quick
-                ? new Effort(
-                        rounds.orElse(1),
-                        new Cases.Amount(32, 64, 1),
-                        Duration.ofSeconds(5),
-                        Duration.ofSeconds(8),
-                        Duration.ofSeconds(2))
-                : new Effort(
-                        rounds.orElse(3),
-                        new Cases.Amount(256, 512, 3),
-                        Duration.ofSeconds(20),
-                        Duration.ofSeconds(15),
-                        Duration.ofSeconds(4));
-        var three = new Figures(CONTENDERS, Contenders.KAFKA);
-        var one = new Figures(CONTENDERS, Contenders.KAFKA);
-        for (var round = 1; round <= effort.rounds(); round++) {
-            for (var name : CONTENDERS) {
-                System.err.printf("round %d of %d: %s%n", round, effort.rounds(), name);
-                measure(name, cases(three, 3), effort, true);
-                measure(name, cases(one, 1), effort, false);
-            }
-        }
-        print("Three nodes, three replicas, acks=all", three, GOALS);
-        print("One node", one, GOALS_OF_ONE);
-        size(effort);
+                ? new Effort(rounds.orElse(1), 32, Duration.ZERO, Duration.ofSeconds(2), Duration.ofSeconds(1))
+                : new Effort(rounds.orElse(5), 384, Duration.ofSeconds(40), Duration.ofSeconds(5), Duration.ofSeconds(2));
+        print("Three nodes, three replicas, acks=all", measure(3, effort), GOALS);
+        print("One node", measure(1, effort), GOALS_OF_ONE);
+        SizeCost.print(effort.rounds(), effort.warmUp(), System.out);
         return CommandLine.ExitCode.OK;
     }
 
     private static Goals withGoalsOfKafkaPort(Goals goals) {
-        return goals.atLeast(1.3, "produce 1024 B, records/s", KAFKA_PORT)
+        return goals.atLeast(1.3, "produce 100 B, records/s", KAFKA_PORT)
+                .atLeast(1.3, "produce 1024 B, records/s", KAFKA_PORT)
                 .atLeast(1.2, "consume 1024 B, records/s", KAFKA_PORT)
                 .atMost(1, "consume 1024 B, CPU s/million, all nodes", KAFKA_PORT);
     }
 
-    private static Cases cases(Figures figures, int nodes) {
-        return new Cases(figures, nodes, PARTITIONS, "all", Compression.NONE, true);
-    }
-
-    /// @param everything or only the throughput of the larger records
-    private static void measure(String name, Cases cases, Effort effort, boolean everything) throws Exception {
-        var folder = Contenders.folder(Optional.empty());
-        try (var contender = Contenders.start(name, folder, cases.nodes())) {
-            // The larger records last: what is measured after them finds a warm cluster.
-            for (var bytes : everything ? List.of(SMALL_RECORD_BYTES, RECORD_BYTES) : List.of(RECORD_BYTES)) {
-                cases.throughput(name, contender, bytes, effort.amount());
+    private static Figures measure(int nodes, Effort effort) throws Exception {
+        try (var contenders = Contenders.startTwoClusters(nodes)) {
+            var names = contenders.names();
+            var figures = new Figures(names, KAFKA);
+            var cases = new Cases(figures, nodes, PARTITIONS, "all", Compression.NONE, true);
+            // Both clusters get the same time, which Weirlog's contenders share.
+            var warmUp = effort.warmUp().multipliedBy(nodes);
+            contenders.each("warm-up", (name, contender) ->
+                    cases.warmUp(contender, name.equals(KAFKA) ? warmUp : warmUp.dividedBy(names.size() - 1)));
+            for (var round = 1; round <= effort.rounds(); round++) {
+                contenders.eachInRound(round, effort.rounds(), (name, contender) -> {
+                    cases.throughput(name, contender, SMALL_RECORD_BYTES, effort.mebibytes() / SMALL_RECORDS_PART);
+                    cases.throughput(name, contender, RECORD_BYTES, effort.mebibytes());
+                    if (nodes > 1) {
+                        cases.latency(name, contender, RECORD_BYTES, RATE, effort.latency());
+                        cases.transactions(name, contender, RECORD_BYTES, effort.transactions());
+                    }
+                });
             }
-            if (everything) {
-                cases.latency(name, contender, RECORD_BYTES, RATE, effort.warmUp(), effort.measured());
-                cases.transactions(name, contender, RECORD_BYTES, effort.transactions());
-            }
-        } finally {
-            Folders.delete(folder);
+            return figures;
         }
     }
 
@@ -130,29 +118,5 @@ public final class All implements Callable<Integer> {
         figures.print(System.out);
         System.out.println();
         goals.print(figures, System.out);
-    }
-
-    /// The same load over few partitions and over many.
-    private static void size(Effort effort) throws Exception {
-        System.out.printf(
-                "%n## What size costs%n%n| partitions | records/s | CPU s/million, client and node |%n|---|---|---|%n");
-        for (var partitions : SIZES) {
-            var folder = Contenders.folder(Optional.empty());
-            try (var contender = Contenders.start(PAGE_CACHE, folder, 1)) {
-                contender.createTopic("size", partitions, 1);
-                var writing = cases(new Figures(List.of(), ""), 1).writing(Duration.ofMillis(5), 256 * 1024);
-                var workload = new Workload(contender, "size", RECORD_BYTES);
-                workload.produce(writing, ((long) effort.amount().warmUpMebibytes() << 20) / RECORD_BYTES);
-                var measured = workload.produce(writing, ((long) effort.amount().mebibytes() << 20) / RECORD_BYTES);
-                System.out.printf(
-                        Locale.ROOT,
-                        "| %,d | %,.0f | %.2f |%n",
-                        partitions,
-                        measured.recordsPerSecond(),
-                        measured.clientCpuSecondsPerMillion() + measured.nodesCpuSecondsPerMillion());
-            } finally {
-                Folders.delete(folder);
-            }
-        }
     }
 }

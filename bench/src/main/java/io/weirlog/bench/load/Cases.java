@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
@@ -24,8 +25,16 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     private static final int FULL_BATCH_BYTES = 256 * 1024;
     private static final int DEFAULT_BATCH_BYTES = 128 * 1024;
-    /// Small, so that each node has handled many requests, and their code is compiled, before something is measured.
     private static final int WARM_UP_BATCH_BYTES = 16 * 1024;
+    private static final int WARM_UP_RECORD_BYTES = 512;
+    private static final int WARM_UP_MEBIBYTES = 48;
+    private static final int WARM_UP_RATE = 4_000;
+    private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
+    /// Until the first records of a topic have found their leaders.
+    private static final Duration LATENCY_LEAD = Duration.ofSeconds(1);
+    /// Contenders may share a cluster, and clients remember topics by their names.
+    private static final AtomicInteger TOPICS = new AtomicInteger();
+
     private static final Duration DEFAULT_LINGER = Duration.ofMillis(5);
     private static final List<Duration> COMMIT_INTERVALS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
     /// Long enough for nothing to be left of the transaction before.
@@ -47,39 +56,38 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     /// Uses a new topic, and deletes it afterwards. So the disk has nothing left to write during the next
     /// measurement, which gets the same pages of memory: in a virtual machine a page's first use can cost ten
     /// times as much.
-    private void withTopic(Contender contender, String topic, int recordBytes, Use use) throws Exception {
+    private void withTopic(Contender contender, int recordBytes, Use use) throws Exception {
+        var topic = "load-" + TOPICS.incrementAndGet();
         contender.createTopic(topic, partitions, nodes);
         use.of(new Workload(contender, topic, recordBytes));
         contender.deleteTopic(topic);
         Folders.awaitGone(contender.nodes().folder(), topic);
     }
 
-    /// How much is written and read of each size of records.
-    ///
-    /// @param warmUpMebibytes in small batches, before all else
-    /// @param mebibytes in each pass
-    /// @param passes that are measured, after one that is not
-    record Amount(int warmUpMebibytes, int mebibytes, int passes) {}
-
-    /// Writes, then reads.
-    void throughput(String name, Contender contender, int recordBytes, Amount amount) throws Exception {
-        withTopic(contender, "warm-up-" + recordBytes, recordBytes, workload -> {
-            var records = records(amount.warmUpMebibytes(), recordBytes);
-            workload.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records);
-            workload.consume(records);
-        });
-        var records = records(amount.mebibytes(), recordBytes);
-        for (var pass = 0; pass <= amount.passes(); pass++) {
-            var counts = pass > 0;
-            withTopic(contender, "throughput-" + recordBytes + "-" + pass, recordBytes, workload -> {
-                var produced = workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
-                var consumed = workload.consume(records);
-                if (counts) {
-                    add("produce " + recordBytes + " B", name, produced);
-                    add("consume " + recordBytes + " B", name, consumed);
-                }
+    /// Sends many small requests of each kind, in turns, until the time is over. Three nodes on two processors need
+    /// minutes until their code is compiled, and the compiler takes a third of the machine meanwhile.
+    void warmUp(Contender contender, Duration duration) throws Exception {
+        var endNanos = System.nanoTime() + duration.toNanos();
+        while (System.nanoTime() - endNanos < 0) {
+            withTopic(contender, WARM_UP_RECORD_BYTES, workload -> {
+                var records = records(WARM_UP_MEBIBYTES, WARM_UP_RECORD_BYTES);
+                workload.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records);
+                workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
+                workload.consume(2 * records);
+                workload.latency(writingAtOnce(), WARM_UP_RATE, WARM_UP_STEP);
+                inTransactions(contender, workload, load -> load.commit(partitions, Duration.ZERO, WARM_UP_STEP));
             });
         }
+    }
+
+    /// Writes, then reads.
+    void throughput(String name, Contender contender, int recordBytes, int mebibytes) throws Exception {
+        var records = records(mebibytes, recordBytes);
+        withTopic(contender, recordBytes, workload -> {
+            var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
+            add("produce " + recordBytes + " B", name, workload.produce(writing, records));
+            add("consume " + recordBytes + " B", name, workload.consume(records));
+        });
     }
 
     private void add(String row, String name, Measured measured) {
@@ -90,10 +98,10 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         figures.add(row + ", client allocates B/record", name, measured.clientAllocatedBytesPerRecord());
     }
 
-    void latency(String name, Contender contender, int recordBytes, int rate, Duration warmUp, Duration measured)
+    void latency(String name, Contender contender, int recordBytes, int rate, Duration measured)
             throws Exception {
-        withTopic(contender, "latency-" + rate, recordBytes, workload -> {
-            workload.latency(writingAtOnce(), rate, warmUp);
+        withTopic(contender, recordBytes, workload -> {
+            workload.latency(writingAtOnce(), rate, LATENCY_LEAD);
             var before = ThreadUse.of(contender.nodes());
             var micros = workload.latency(writingAtOnce(), rate, measured);
             var used = ThreadUse.of(contender.nodes()).since(before);
@@ -128,36 +136,34 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     /// Transactions as large as they get in some time, and small ones over all partitions.
     void transactions(String name, Contender contender, int recordBytes, Duration measured) throws Exception {
-        withTransactions(contender, "transactions-warm-up", recordBytes, load -> {
-            load.commit(partitions, Duration.ZERO, measured);
-            load.write(COMMIT_INTERVALS.getFirst(), measured);
-        });
         for (var interval : COMMIT_INTERVALS) {
-            withTransactions(contender, "transactions-" + interval.toMillis(), recordBytes, load -> {
+            withTransactions(contender, recordBytes, load -> {
                 var written = load.write(interval, measured);
                 var row = transactionsRow(recordBytes, interval);
                 figures.add(row + "records/s", name, written.measured().recordsPerSecond());
                 figures.add(row + "ms each", name, written.millisPerTransaction());
             });
         }
-        withTransactions(contender, "transactions-small", recordBytes, load -> {
+        withTransactions(contender, recordBytes, load -> {
             addCommits(commitRow(partitions), name, load.commit(partitions, COMMIT_APART, measured));
             addCommits(
                     "the same without a pause between them, ", name, load.commit(partitions, Duration.ZERO, measured));
         });
     }
 
-    private void withTransactions(Contender contender, String topic, int recordBytes, Consumer<TransactionLoad> use)
+    private void withTransactions(Contender contender, int recordBytes, Consumer<TransactionLoad> use)
             throws Exception {
+        withTopic(contender, recordBytes, workload -> inTransactions(contender, workload, use));
+    }
+
+    private void inTransactions(Contender contender, Workload workload, Consumer<TransactionLoad> use) {
         // There is no other way to write them.
         var writing = new Writing("all", compression, DEFAULT_LINGER, FULL_BATCH_BYTES, true);
-        withTopic(contender, topic, recordBytes, workload -> {
-            try (var writer = contender.transactionalWriter(topic, writing)) {
-                var load = new TransactionLoad(contender.nodes(), workload, writer);
-                load.writeToEach(partitions); // Connects, and looks up the leaders.
-                use.accept(load);
-            }
-        });
+        try (var writer = contender.transactionalWriter(workload.topic(), writing)) {
+            var load = new TransactionLoad(contender.nodes(), workload, writer);
+            load.writeToEach(partitions); // Connects, and looks up the leaders.
+            use.accept(load);
+        }
     }
 
     private void addCommits(String row, String name, Histogram micros) {

@@ -1,6 +1,7 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.cluster.Folders;
+import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,12 @@ import java.util.Set;
 /// Clusters that are up at the same time and take turns: what disturbs the machine for a while meets all of them.
 final class Contenders implements AutoCloseable {
     static final String KAFKA = "kafka";
+    static final String FSYNC = "weirlog fsync";
+    static final String PAGE_CACHE = "weirlog page-cache";
+    /// Kafka's own clients with Weirlog's brokers.
+    static final String KAFKA_PORT = "kafka port page-cache";
+
+    static final String KAFKA_PORT_FSYNC = "kafka port fsync";
     /// Both with 10,000 rules, a login, and the class `page-cache`.
     static final String AUTH_OFF = "weirlog auth off";
 
@@ -35,7 +42,7 @@ final class Contenders implements AutoCloseable {
         var contenders = new Contenders(folder(directory));
         try {
             for (var name : names) {
-                var folder = Files.createDirectory(contenders.folder.resolve(name.replace(' ', '-')));
+                var folder = Files.createDirectory(contenders.folder.resolve("cluster-" + contenders.started.size()));
                 contenders.started.put(name, start(name, folder, nodes));
             }
             return contenders;
@@ -43,6 +50,28 @@ final class Contenders implements AutoCloseable {
             contenders.close();
             throw e;
         }
+    }
+
+    /// One cluster of Weirlog, with both kinds of clients and both classes of durability, and one of Kafka.
+    static Contenders startTwoClusters(int nodes) throws Exception {
+        var contenders = new Contenders(folder(Optional.empty()));
+        try {
+            var folder = Files.createDirectory(contenders.folder.resolve("weirlog"));
+            var weirlog = WeirlogNodes.started(folder, nodes, Map.of(), new WeirlogNodes.Extras(true, ""));
+            contenders.started.put(FSYNC, new WeirlogContender(weirlog, "fsync"));
+            contenders.started.put(PAGE_CACHE, new WeirlogContender(weirlog, "page-cache"));
+            contenders.started.put(KAFKA_PORT_FSYNC, KafkaContender.withWeirlog(weirlog, "fsync"));
+            contenders.started.put(KAFKA_PORT, KafkaContender.withWeirlog(weirlog, "page-cache"));
+            contenders.started.put(KAFKA, start(KAFKA, Files.createDirectory(contenders.folder.resolve(KAFKA)), nodes));
+            return contenders;
+        } catch (Exception e) {
+            contenders.close();
+            throw e;
+        }
+    }
+
+    List<String> names() {
+        return List.copyOf(started.keySet());
     }
 
     static Path folder(Optional<Path> directory) throws Exception {
@@ -56,13 +85,13 @@ final class Contenders implements AutoCloseable {
         var options = name.indexOf(" -");
         var javaOptions = options < 0 ? "" : name.substring(options + 1);
         return switch (options < 0 ? name : name.substring(0, options)) {
-            case "weirlog fsync" -> new WeirlogContender(folder, nodes, "fsync", javaOptions);
-            case "weirlog page-cache" -> new WeirlogContender(folder, nodes, "page-cache", javaOptions);
+            case FSYNC -> new WeirlogContender(folder, nodes, "fsync", javaOptions);
+            case PAGE_CACHE -> new WeirlogContender(folder, nodes, "page-cache", javaOptions);
             case "weirlog tls" -> WeirlogContender.overTls(folder, nodes, "page-cache", javaOptions);
             case AUTH_OFF -> WeirlogContender.withRights(folder, nodes, "off", javaOptions);
             case AUTH_ON -> WeirlogContender.withRights(folder, nodes, "on", javaOptions);
-            case "kafka port fsync" -> KafkaContender.withWeirlog(folder, nodes, "fsync", javaOptions);
-            case "kafka port page-cache" -> KafkaContender.withWeirlog(folder, nodes, "page-cache", javaOptions);
+            case KAFKA_PORT_FSYNC -> KafkaContender.withWeirlog(folder, nodes, "fsync", javaOptions);
+            case KAFKA_PORT -> KafkaContender.withWeirlog(folder, nodes, "page-cache", javaOptions);
             case KAFKA -> KafkaContender.withKafka(folder, nodes);
             default ->
                 throw new IllegalArgumentException(
@@ -76,9 +105,10 @@ final class Contenders implements AutoCloseable {
         each(what, started.entrySet(), step);
     }
 
-    /// The same in the other order.
-    void eachBackwards(String what, Step step) throws Exception {
-        each(what, started.reversed().entrySet(), step);
+    /// In the one order in even rounds and in the other in odd ones, so that none is always the first, or the last.
+    void eachInRound(int round, int rounds, Step step) throws Exception {
+        var order = round % 2 == 0 ? started : started.reversed();
+        each("round " + round + " of " + rounds, order.entrySet(), step);
     }
 
     private static void each(String what, Set<Map.Entry<String, Contender>> contenders, Step step) throws Exception {

@@ -70,12 +70,12 @@ final class KafkaContender implements Contender {
     /// @param durability the class of the topics
     static KafkaContender withWeirlog(Path folder, int count, String durability, String javaOptions)
             throws IOException, InterruptedException {
-        var nodes = new WeirlogNodes(
-                folder,
-                Collections.nCopies(count, "controller,broker"),
-                Map.of(),
-                new WeirlogNodes.Extras(true, javaOptions));
-        nodes.startAll();
+        return withWeirlog(
+                WeirlogNodes.started(folder, count, Map.of(), new WeirlogNodes.Extras(true, javaOptions)), durability);
+    }
+
+    /// Clients of nodes that run already; it stops them when it is closed.
+    static KafkaContender withWeirlog(WeirlogNodes nodes, String durability) {
         return new KafkaContender(nodes, nodes.kafkaAddresses(), Map.of("durability", durability));
     }
 

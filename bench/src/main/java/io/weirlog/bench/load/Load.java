@@ -1,10 +1,10 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
 import io.weirlog.record.Compression;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,20 +49,17 @@ public final class Load implements Callable<Integer> {
             paramLabel = "CASE")
     private Set<Case> cases = EnumSet.noneOf(Case.class);
 
-    @Option(names = "--rounds", defaultValue = "3", description = "Each on fresh clusters; default ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", defaultValue = "5", description = "Default ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--record-bytes", split = ",", defaultValue = "100,1024", description = "Sizes of record values.")
     private List<Integer> recordBytes = List.of();
 
-    @Option(names = "--mebibytes", defaultValue = "512", description = "How much is moved in a pass.")
+    @Option(names = "--mebibytes", defaultValue = "512", description = "How much is moved in a round, of each size.")
     private int mebibytes;
 
-    @Option(names = "--passes", defaultValue = "3", description = "Of each size in a round, after one to warm up.")
-    private int passes;
-
-    @Option(names = "--warm-up-mebibytes", defaultValue = "256", description = "Moved in small batches before that.")
-    private int warmUpMebibytes;
+    @Option(names = "--warm-up-seconds", defaultValue = "40", description = "For each node of a cluster; default 40.")
+    private int warmUpSeconds;
 
     @Option(names = "--acks", defaultValue = "all", description = "none, leader or all; default ${DEFAULT-VALUE}.")
     private String acks = "all";
@@ -85,22 +82,16 @@ public final class Load implements Callable<Integer> {
     @Option(names = "--rate", split = ",", defaultValue = "1000,5000", description = "Records per second for latency.")
     private List<Integer> rates = List.of();
 
-    @Option(
-            names = "--latency-warm-up-seconds",
-            defaultValue = "5",
-            description = "How long records are sent at that rate before.")
-    private int latencyWarmUpSeconds;
-
-    @Option(names = "--latency-seconds", defaultValue = "15", description = "How long latency is measured.")
+    @Option(names = "--latency-seconds", defaultValue = "5", description = "How long latency is measured.")
     private int latencySeconds;
 
     @Option(
             names = "--transaction-seconds",
             defaultValue = "4",
-            description = "How long each kind of transaction is measured; before, they are written for twice as long.")
+            description = "How long each kind of transaction is measured.")
     private int transactionSeconds;
 
-    @Option(names = "--failovers", defaultValue = "5", description = "Kills of a leader in a round, and pauses of one.")
+    @Option(names = "--failovers", defaultValue = "5", description = "Kills of a leader, and pauses of one.")
     private int failovers;
 
     @Option(names = "--idle-replicas", defaultValue = "3000", description = "Of each node.")
@@ -121,21 +112,6 @@ public final class Load implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         var figures = new Figures(only, Contenders.KAFKA);
-        for (var round = 1; round <= rounds; round++) {
-            for (var name : only) {
-                System.err.printf("round %d of %d: %s%n", round, rounds, name);
-                measure(name, figures);
-            }
-        }
-        System.out.printf(
-                "%d nodes, %d partitions, acks=%s, idempotent=%s, compression=%s; medians of %d rounds, in each %d times"
-                        + " %d MiB (lowest–highest, ×: of Kafka's)%n%n",
-                nodes, partitions, acks, idempotent, compression, rounds, passes, mebibytes);
-        figures.print(System.out);
-        return CommandLine.ExitCode.OK;
-    }
-
-    private void measure(String name, Figures figures) throws Exception {
         var measured = new Cases(
                 figures,
                 nodes,
@@ -143,35 +119,42 @@ public final class Load implements Callable<Integer> {
                 acks,
                 Compression.fromName(compression).orElseThrow(),
                 idempotent);
-        var folder = Contenders.folder(directory);
-        try (var contender = Contenders.start(name, folder, nodes)) {
-            if (cases.contains(Case.THROUGHPUT)) {
-                for (var bytes : recordBytes) {
-                    measured.throughput(name, contender, bytes, new Cases.Amount(warmUpMebibytes, mebibytes, passes));
+        try (var contenders = Contenders.start(only, nodes, directory)) {
+            if (!Collections.disjoint(cases, EnumSet.of(Case.THROUGHPUT, Case.LATENCY, Case.TRANSACTIONS))) {
+                var warmUp = Duration.ofSeconds(warmUpSeconds).multipliedBy(nodes);
+                contenders.each("warm-up", (_, contender) -> measured.warmUp(contender, warmUp));
+                for (var round = 1; round <= rounds; round++) {
+                    contenders.eachInRound(round, rounds, (name, contender) -> measure(name, contender, measured));
                 }
-            }
-            if (cases.contains(Case.LATENCY)) {
-                for (var rate : rates) {
-                    measured.latency(
-                            name,
-                            contender,
-                            recordBytes.getLast(),
-                            rate,
-                            Duration.ofSeconds(latencyWarmUpSeconds),
-                            Duration.ofSeconds(latencySeconds));
-                }
-            }
-            if (cases.contains(Case.TRANSACTIONS)) {
-                measured.transactions(name, contender, recordBytes.getLast(), Duration.ofSeconds(transactionSeconds));
             }
             if (cases.contains(Case.FAILOVER)) {
-                failover(name, contender, measured);
+                contenders.each("failover", (name, contender) -> failover(name, contender, measured));
             }
             if (cases.contains(Case.IDLE)) {
-                idle(name, contender, figures);
+                contenders.each("idle", (name, contender) -> idle(name, contender, figures));
             }
-        } finally {
-            Folders.delete(folder);
+        }
+        System.out.printf(
+                "%d nodes, %d partitions, acks=%s, idempotent=%s, compression=%s; medians of %d rounds of %d MiB"
+                        + " (lowest–highest, ×: of Kafka's)%n%n",
+                nodes, partitions, acks, idempotent, compression, rounds, mebibytes);
+        figures.print(System.out);
+        return CommandLine.ExitCode.OK;
+    }
+
+    private void measure(String name, Contender contender, Cases measured) throws Exception {
+        if (cases.contains(Case.THROUGHPUT)) {
+            for (var bytes : recordBytes) {
+                measured.throughput(name, contender, bytes, mebibytes);
+            }
+        }
+        if (cases.contains(Case.LATENCY)) {
+            for (var rate : rates) {
+                measured.latency(name, contender, recordBytes.getLast(), rate, Duration.ofSeconds(latencySeconds));
+            }
+        }
+        if (cases.contains(Case.TRANSACTIONS)) {
+            measured.transactions(name, contender, recordBytes.getLast(), Duration.ofSeconds(transactionSeconds));
         }
     }
 

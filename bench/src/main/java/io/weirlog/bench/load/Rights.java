@@ -70,13 +70,7 @@ public final class Rights implements Callable<Integer> {
             }
             for (var round = 1; round <= rounds; round++) {
                 var topic = "rights-" + round;
-                var what = "round " + round + " of " + rounds;
-                // So that neither is always the first, or the last.
-                if (round % 2 == 0) {
-                    contenders.each(what, (name, contender) -> measure(name, contender, topic, figures));
-                } else {
-                    contenders.eachBackwards(what, (name, contender) -> measure(name, contender, topic, figures));
-                }
+                contenders.eachInRound(round, rounds, (name, contender) -> measure(name, contender, topic, figures));
             }
         }
         System.out.printf(

@@ -44,16 +44,21 @@ final class WeirlogContender implements Contender {
             Map<String, String> settings,
             java.util.function.Consumer<WeirlogClient.Builder> access)
             throws IOException, InterruptedException {
+        this(WeirlogNodes.started(folder, count, settings, new WeirlogNodes.Extras(false, javaOptions)), durability, access);
+    }
+
+    /// A client of nodes that run already; it stops them when it is closed.
+    WeirlogContender(WeirlogNodes nodes, String durability) {
+        this(nodes, durability, _ -> {});
+    }
+
+    private WeirlogContender(
+            WeirlogNodes nodes, String durability, java.util.function.Consumer<WeirlogClient.Builder> access) {
         this.durability = durability;
-        nodes = new WeirlogNodes(
-                folder,
-                Collections.nCopies(count, "controller,broker"),
-                settings,
-                new WeirlogNodes.Extras(false, javaOptions));
-        nodes.startAll();
+        this.nodes = nodes;
         var builder = WeirlogClient.builder()
                 .bootstrap(
-                        IntStream.rangeClosed(1, count).mapToObj(nodes::address).toArray(String[]::new));
+                        IntStream.rangeClosed(1, nodes.count()).mapToObj(nodes::address).toArray(String[]::new));
         access.accept(builder);
         client = builder.build();
     }

@@ -30,6 +30,10 @@ final class Workload {
         }
     }
 
+    String topic() {
+        return topic;
+    }
+
     byte[] value(long index) {
         return values[(int) (index % VALUES)];
     }
@@ -80,8 +84,7 @@ final class Workload {
     }
 
     /// Sends at a fixed rate to a reader that waits for more, and measures each record from the moment at which it was
-    /// due
-    /// to the moment at which it was read.
+    /// due to the moment at which it was read.
     ///
     /// @param warmUp what comes before is not measured
     /// @return latencies in microseconds

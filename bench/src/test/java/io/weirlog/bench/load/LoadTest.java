@@ -24,7 +24,7 @@ class LoadTest {
                         "--case=throughput,latency,transactions,idle",
                         "--only=weirlog fsync",
                         "--mebibytes=1",
-                        "--warm-up-mebibytes=1",
+                        "--warm-up-seconds=1",
                         "--rounds=1",
                         "--rate=100",
                         "--latency-seconds=1",
