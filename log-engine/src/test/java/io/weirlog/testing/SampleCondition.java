@@ -7,13 +7,16 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 /// Skips what [Sampled] leaves to other runs.
 final class SampleCondition implements ExecutionCondition {
-    private static final String SAMPLE = System.getProperty("weirlog.sample", "0");
+    private static final String SAMPLE = System.getProperty("weirlog.sample", "");
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         var sampled = AnnotationSupport.findAnnotation(context.getElement(), Sampled.class);
         if (sampled.isEmpty() || SAMPLE.equals("all")) {
             return ConditionEvaluationResult.enabled("it is taken");
+        }
+        if (SAMPLE.isEmpty()) {
+            return ConditionEvaluationResult.disabled("it is long: -Dweirlog.sample=all runs it");
         }
         // By its name, so that a test more or less shifts no other.
         var place =

@@ -6,9 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A long test, or a class of them, that not every run of everything takes, but one run out of so many.
+/// A long test, or a class of them, that a plain run leaves out. One sample out of so many has it.
 ///
-/// `-Dweirlog.sample=4` says which of them a run takes, and `-Dweirlog.sample=all` takes all.
+/// `-Dweirlog.sample=4` runs a sample, and `-Dweirlog.sample=all` runs all.
 @Target({ElementType.TYPE, ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SampleCondition.class)

@@ -60,6 +60,8 @@ class MetricNamesTest {
                 "-c",
                 "kafka.port=0",
                 "-c",
+                "auth.mode=observe",
+                "-c",
                 "metrics.group.lag.interval=1s");
         var ready = cluster.line(line -> line.startsWith("ready "));
         endpoints = Documents.matches("metrics and probes are at (http://\\S+)", cluster.output()).stream()

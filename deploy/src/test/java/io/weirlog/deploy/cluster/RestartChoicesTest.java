@@ -283,7 +283,7 @@ class RestartChoicesTest {
     private static ServerProcesses processes(Path disks) {
         var net = ProcessHandle.current().pid() % 250;
         return new ServerProcesses(
-                disks, CONTROLLER, id -> "127.78." + net + "." + id, id -> List.of(), List.of("http.port=off"));
+                disks, CONTROLLER, id -> "127.81." + net + "." + id, id -> List.of(), List.of("http.port=off"));
     }
 
     private static void startController(ServerProcesses servers) throws InterruptedException {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// only observes. Then it is started again with `auth.mode=on`.
 @Tag("side-by-side")
 class LoginProgramsTest {
-    private static final String HOST = "127.78." + ProcessHandle.current().pid() % 250 + ".1";
+    private static final String HOST = "127.80." + ProcessHandle.current().pid() % 250 + ".1";
     private static final String BOOTSTRAP = HOST + ":9092";
 
     private static ServerProcesses node;

@@ -1,10 +1,12 @@
 package io.weirlog.server.security;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.LogBudget;
 import java.time.Duration;
+import java.util.List;
 
 /// Counts what is refused, and hands it to the trail: the same only once a minute, and not more than the trail can
 /// bear, for whoever is refused may try again as often as it likes.
@@ -48,9 +50,17 @@ final class Refusals {
         }
     }
 
+    /// Shows the counters from the start: a monitor sees no increase in one that begins at 1.
+    void expect(AuthMode mode) {
+        List.of("login", "identity", "right").forEach(kind -> counter(kind, mode));
+    }
+
     private void count(String kind, AuthMode mode) {
-        registry.counter("weirlog.access.refusals", "kind", kind, "outcome", outcome(mode))
-                .increment();
+        counter(kind, mode).increment();
+    }
+
+    private Counter counter(String kind, AuthMode mode) {
+        return registry.counter("weirlog.access.refusals", "kind", kind, "outcome", outcome(mode));
     }
 
     private static String outcome(AuthMode mode) {

@@ -36,6 +36,7 @@ final class RuleGuard implements Guard {
         this.fixed = fixed;
         this.access = access;
         this.refusals = refusals;
+        refusals.expect(mode);
     }
 
     @Override
