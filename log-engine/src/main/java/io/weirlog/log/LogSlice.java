@@ -6,10 +6,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -124,26 +122,6 @@ public final class LogSlice implements AutoCloseable {
         }
         checkOpen();
         return file == null ? 0 : file.transferTo((long) position + from, length - from, target);
-    }
-
-    /// Opens the file that the bytes lie in from [#position] on, for the caller; empty if it has none of its own. The
-    /// slice has to stay open until the file is closed.
-    public Optional<FileChannel> openFile() throws IOException {
-        var retained = segment.get();
-        if (retained == null || file == null) {
-            return Optional.empty();
-        }
-        var opened = file.openAgain();
-        if (opened.isPresent() && retained.isLeaving()) {
-            opened.get().close(); // Its name may be another segment's by now.
-            return Optional.empty();
-        }
-        return opened;
-    }
-
-    /// See [#openFile].
-    public long position() {
-        return position;
     }
 
     private void checkOpen() {

@@ -142,11 +142,6 @@ final class Segment implements MappedIndexes.Owner {
         return true;
     }
 
-    /// Whether the names of its files may have gone.
-    boolean isLeaving() {
-        return leaving;
-    }
-
     /// Whether anybody but the log is counted in.
     boolean isRead() {
         return references.get() > 1;

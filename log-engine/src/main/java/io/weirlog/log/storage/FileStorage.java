@@ -18,7 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -189,15 +188,6 @@ public final class FileStorage implements Storage {
                     ? MemorySegment.NULL
                     : channel.with(
                             current -> FileStorage.map(file, current, FileChannel.MapMode.READ_ONLY, arena, sizeBytes));
-        }
-
-        @Override
-        public Optional<FileChannel> openAgain() throws IOException {
-            try {
-                return Optional.of(FileStorage.open(file, READ));
-            } catch (NoSuchFileException e) {
-                return Optional.empty(); // This one is open all the same.
-            }
         }
 
         @Override

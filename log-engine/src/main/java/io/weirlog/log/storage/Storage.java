@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
@@ -137,11 +136,6 @@ public interface Storage {
         /// The first `sizeBytes` of the file as memory, until the arena is closed. Nobody may shorten the file
         /// meanwhile.
         MemorySegment map(Arena arena, long sizeBytes) throws IOException;
-
-        /// Opens the file of that name once more, for a network that sends from files; empty if there is none.
-        default Optional<FileChannel> openAgain() throws IOException {
-            return Optional.empty();
-        }
 
         /// Says that the file's name may go or become another's: it stays readable.
         default void keepOpen() throws IOException {}

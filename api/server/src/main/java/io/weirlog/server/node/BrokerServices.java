@@ -227,7 +227,7 @@ final class BrokerServices implements AutoCloseable {
                         .bindService(),
                 new ExplainApi(snapshots, groups.api(), transactionApi, access.fixed()).bindService(),
                 quorum.bindService());
-        var threads = parts.opened(new ClientThreads(storage.streamThreads().forClients()));
+        var threads = parts.opened(new ClientThreads());
         parts.opened(listeners);
         AccessControl.requireRows(services);
         // The last one sees a call first.

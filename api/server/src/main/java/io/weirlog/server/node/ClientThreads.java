@@ -23,17 +23,10 @@ public final class ClientThreads implements AutoCloseable {
     private static final int END_SECONDS_MAX = 5;
 
     private final EventLoopGroup accepting = threads("weirlog-accept", 1);
-    private final Optional<EventLoopGroup> shared;
-    private final EventLoopGroup serving;
+    private final EventLoopGroup serving = threads("weirlog-client", DEFAULT_COUNT);
 
     /// Only where there is a port for them.
     private Optional<EventLoopGroup> sending = Optional.empty();
-
-    /// @param shared threads of somebody else, who ends them; empty: of its own
-    ClientThreads(Optional<EventLoopGroup> shared) {
-        this.shared = shared;
-        this.serving = shared.orElseGet(() -> threads("weirlog-client", DEFAULT_COUNT));
-    }
 
     private static EventLoopGroup threads(String name, int count) {
         return threads(name, count, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
@@ -61,9 +54,7 @@ public final class ClientThreads implements AutoCloseable {
     @Override
     public synchronized void close() {
         var _ = accepting.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS);
-        if (shared.isEmpty()) {
-            var _ = serving.shutdownGracefully(1, END_SECONDS_MAX, TimeUnit.SECONDS);
-        }
+        var _ = serving.shutdownGracefully(1, END_SECONDS_MAX, TimeUnit.SECONDS);
         sending.ifPresent(threads -> {
             var _ = threads.shutdownGracefully(1, END_SECONDS_MAX, TimeUnit.SECONDS);
         });

@@ -99,15 +99,8 @@ final class FollowerFrames implements FrameChannel.Peer, FollowerSession.Line {
         var rest = new ArrayDeque<>(messages);
         try {
             for (var message = rest.peek(); message != null; message = rest.peek()) {
-                var file = SentFile.of(message);
-                if (file.isEmpty()) {
-                    frames.send(encoded(message));
-                }
+                frames.send(encoded(message));
                 rest.remove();
-                file.ifPresent(parts -> {
-                    frames.send(parts.head());
-                    frames.send(parts.region());
-                });
             }
         } catch (IOException e) {
             throw new UncheckedIOException("the log cannot be read for a follower", e);

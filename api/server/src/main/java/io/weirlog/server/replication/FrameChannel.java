@@ -12,7 +12,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.ReferenceCounted;
 import io.weirlog.replication.Handover;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +55,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
 
     private final Peer peer;
     /// Encoded frames, in order. Whoever puts some in sees that the connection's thread writes them.
-    private final Queue<ReferenceCounted> outgoing = new ConcurrentLinkedQueue<>();
+    private final Queue<ByteBuf> outgoing = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean writing = new AtomicBoolean();
     private volatile @Nullable Channel connection;
@@ -119,23 +118,15 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         return frame(PooledByteBufAllocator.DEFAULT, MESSAGE, messageBytes);
     }
 
-    /// The beginning of a frame for a message of that size, of which only the first bytes are to be written behind it:
-    /// what is sent next is the rest.
-    static ByteBuf frame(int messageBytes, int firstBytes) {
-        return frame(PooledByteBufAllocator.DEFAULT, MESSAGE, firstBytes).setInt(0, 1 + messageBytes);
-    }
-
     private static ByteBuf frame(ByteBufAllocator memory, byte kind, int contentBytes) {
         return memory.directBuffer(HEAD_BYTES + contentBytes)
                 .writeInt(1 + contentBytes)
                 .writeByte(kind);
     }
 
-    /// Sends a frame, or the next part of one; drops it if the connection has ended.
-    ///
-    /// @param part a buffer, or a region of a file
-    void send(ReferenceCounted part) {
-        outgoing.add(part);
+    /// Sends a frame; drops it if the connection has ended.
+    void send(ByteBuf frame) {
+        outgoing.add(frame);
     }
 
     /// Sees that what was given to [#send] goes out.
@@ -211,9 +202,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
     private void writeAll(Channel open) {
         var wrote = false;
         for (var frame = outgoing.poll(); frame != null; frame = outgoing.poll()) {
-            if (frame instanceof ByteBuf buffer) {
-                makeRoomFor(buffer, open);
-            }
+            makeRoomFor(frame, open);
             var _ = open.write(frame);
             wrote = true;
         }

@@ -17,7 +17,6 @@ import io.weirlog.log.DelayedTasks;
 import io.weirlog.replication.Handover;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// The network threads of streams in frames. Those that this broker follows over have threads of their own.
@@ -33,11 +32,7 @@ public final class StreamThreads implements AutoCloseable {
     private static final int END_SECONDS_MAX = 2;
     private static final int SMALL_PROCESSORS_MAX = 4;
 
-    /// To be measured, against ADR 11: with `-Dweirlog.network.shared=N` clients' connections and streams have the same
-    /// N threads. An append then goes to the followers, and its answer to the client, without waking anybody.
-    private static final int SHARED = Integer.getInteger("weirlog.network.shared", 0);
-
-    private final EventLoopGroup threads = start("weirlog-replica", SHARED > 0 ? SHARED : count());
+    private final EventLoopGroup threads = start("weirlog-replica", count());
     private final EventLoopGroup following = start("weirlog-following", count());
 
     private static EventLoopGroup start(String name, int count) {
@@ -60,11 +55,6 @@ public final class StreamThreads implements AutoCloseable {
     /// For the streams that this broker follows over.
     EventLoopGroup following() {
         return following;
-    }
-
-    /// Those of these threads that clients' connections are to have; empty: threads of their own.
-    public Optional<EventLoopGroup> forClients() {
-        return SHARED > 0 ? Optional.of(threads) : Optional.empty();
     }
 
     Class<? extends Channel> channelType() {
