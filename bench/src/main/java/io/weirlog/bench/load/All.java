@@ -6,11 +6,8 @@ import static io.weirlog.bench.load.Contenders.KAFKA_PORT;
 import static io.weirlog.bench.load.Contenders.PAGE_CACHE;
 
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
 import io.weirlog.record.Compression;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -76,7 +73,8 @@ public final class All implements Callable<Integer> {
     public Integer call() throws Exception {
         var effort = quick
                 ? new Effort(rounds.orElse(1), 32, Duration.ZERO, Duration.ofSeconds(2), Duration.ofSeconds(1))
-                : new Effort(rounds.orElse(5), 384, Duration.ofSeconds(40), Duration.ofSeconds(5), Duration.ofSeconds(2));
+                : new Effort(
+                        rounds.orElse(5), 384, Duration.ofSeconds(40), Duration.ofSeconds(5), Duration.ofSeconds(2));
         print("Three nodes, three replicas, acks=all", measure(3, effort), GOALS);
         print("One node", measure(1, effort), GOALS_OF_ONE);
         SizeCost.print(effort.rounds(), effort.warmUp(), System.out);
@@ -97,8 +95,10 @@ public final class All implements Callable<Integer> {
             var cases = new Cases(figures, nodes, PARTITIONS, "all", Compression.NONE, true);
             // Both clusters get the same time, which Weirlog's contenders share.
             var warmUp = effort.warmUp().multipliedBy(nodes);
-            contenders.each("warm-up", (name, contender) ->
-                    cases.warmUp(contender, name.equals(KAFKA) ? warmUp : warmUp.dividedBy(names.size() - 1)));
+            contenders.each(
+                    "warm-up",
+                    (name, contender) ->
+                            cases.warmUp(contender, name.equals(KAFKA) ? warmUp : warmUp.dividedBy(names.size() - 1)));
             for (var round = 1; round <= effort.rounds(); round++) {
                 contenders.eachInRound(round, effort.rounds(), (name, contender) -> {
                     cases.throughput(name, contender, SMALL_RECORD_BYTES, effort.mebibytes() / SMALL_RECORDS_PART);

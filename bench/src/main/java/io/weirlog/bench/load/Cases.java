@@ -98,8 +98,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         figures.add(row + ", client allocates B/record", name, measured.clientAllocatedBytesPerRecord());
     }
 
-    void latency(String name, Contender contender, int recordBytes, int rate, Duration measured)
-            throws Exception {
+    void latency(String name, Contender contender, int recordBytes, int rate, Duration measured) throws Exception {
         withTopic(contender, recordBytes, workload -> {
             workload.latency(writingAtOnce(), rate, LATENCY_LEAD);
             var before = ThreadUse.of(contender.nodes());

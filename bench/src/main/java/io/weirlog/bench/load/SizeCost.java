@@ -35,7 +35,10 @@ final class SizeCost {
                     // The first round opens the files.
                     if (round > 0) {
                         figures.add("records/s", name, measured.recordsPerSecond());
-                        figures.add(CPU, name, measured.clientCpuSecondsPerMillion() + measured.nodesCpuSecondsPerMillion());
+                        figures.add(
+                                CPU,
+                                name,
+                                measured.clientCpuSecondsPerMillion() + measured.nodesCpuSecondsPerMillion());
                     }
                 }
             }

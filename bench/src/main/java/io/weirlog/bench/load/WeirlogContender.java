@@ -15,7 +15,6 @@ import io.weirlog.client.WeirlogClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +43,10 @@ final class WeirlogContender implements Contender {
             Map<String, String> settings,
             java.util.function.Consumer<WeirlogClient.Builder> access)
             throws IOException, InterruptedException {
-        this(WeirlogNodes.started(folder, count, settings, new WeirlogNodes.Extras(false, javaOptions)), durability, access);
+        this(
+                WeirlogNodes.started(folder, count, settings, new WeirlogNodes.Extras(false, javaOptions)),
+                durability,
+                access);
     }
 
     /// A client of nodes that run already; it stops them when it is closed.
@@ -57,8 +59,9 @@ final class WeirlogContender implements Contender {
         this.durability = durability;
         this.nodes = nodes;
         var builder = WeirlogClient.builder()
-                .bootstrap(
-                        IntStream.rangeClosed(1, nodes.count()).mapToObj(nodes::address).toArray(String[]::new));
+                .bootstrap(IntStream.rangeClosed(1, nodes.count())
+                        .mapToObj(nodes::address)
+                        .toArray(String[]::new));
         access.accept(builder);
         client = builder.build();
     }
