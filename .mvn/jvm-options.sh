@@ -9,7 +9,9 @@ done
 weirlog_jvm_options() { # sets common_options, the same for all commands, and options
     common_options='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
     case ${1:-} in
-    server | dev | quickstart) options= ;; # The JVM chooses heap and collector by what the machine or container has.
+    # The JVM chooses heap and collector by what the machine or container has. With less inlining its compiler ends
+    # much sooner, and the code is about as fast: on two processors it takes a third of them for minutes.
+    server | dev | quickstart) options='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000' ;;
     produce | consume) options='-XX:+UseSerialGC -Xmx512m' ;;
     *) options='-XX:+UseSerialGC -Xmx128m -XX:TieredStopAtLevel=1' ;;
     esac
