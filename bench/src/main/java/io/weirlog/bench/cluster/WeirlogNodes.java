@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,8 @@ import java.util.stream.IntStream;
 public final class WeirlogNodes implements Nodes {
     private static final long READY_SECONDS_MAX = 60;
     private static final int PORTS_EACH = 4;
+    /// Among the options of the JVM: the folder `deploy/target/weirlog` of another checkout, whose program is run.
+    private static final Pattern OTHER_BUILD = Pattern.compile("-Dweirlog\\.build=(\\S+)");
 
     private final Path folder;
     private final List<String> roles;
@@ -111,6 +114,10 @@ public final class WeirlogNodes implements Nodes {
         var command = new ArrayList<>(List.of(launcher().toString(), "server"));
         all.forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
         var environment = new TreeMap<>(home());
+        OTHER_BUILD
+                .matcher(extras.javaOptions())
+                .results()
+                .forEach(option -> environment.put("WEIRLOG_HOME", option.group(1)));
         environment.put(
                 "WEIRLOG_JAVA_OPTS",
                 Optional.ofNullable(System.getenv("WEIRLOG_JAVA_OPTS")).orElse("-Xmx1g") + " " + extras.javaOptions());

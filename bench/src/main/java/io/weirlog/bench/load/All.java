@@ -29,8 +29,6 @@ public final class All implements Callable<Integer> {
     private static final int SMALL_RECORDS_PART = 4;
 
     private static final Goals GOALS = withGoalsOfKafkaPort(new Goals())
-            .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", KAFKA_PORT)
-            .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p99 ms", KAFKA_PORT)
             .atMost(0.5, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", PAGE_CACHE)
             .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", FSYNC)
             .atMost(0.5, Cases.latencyRow(RECORD_BYTES, RATE) + "p99 ms", PAGE_CACHE)
@@ -85,7 +83,9 @@ public final class All implements Callable<Integer> {
         return goals.atLeast(1.3, "produce 100 B, records/s", KAFKA_PORT)
                 .atLeast(1.3, "produce 1024 B, records/s", KAFKA_PORT)
                 .atLeast(1.2, "consume 1024 B, records/s", KAFKA_PORT)
-                .atMost(1, "consume 1024 B, CPU s/million, all nodes", KAFKA_PORT);
+                .atMost(1, "consume 1024 B, CPU s/million, all nodes", KAFKA_PORT)
+                .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", KAFKA_PORT)
+                .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p99 ms", KAFKA_PORT);
     }
 
     private static Figures measure(int nodes, Effort effort) throws Exception {
@@ -97,14 +97,14 @@ public final class All implements Callable<Integer> {
             var warmUp = effort.warmUp().multipliedBy(nodes);
             contenders.each(
                     "warm-up",
-                    (name, contender) ->
-                            cases.warmUp(contender, name.equals(KAFKA) ? warmUp : warmUp.dividedBy(names.size() - 1)));
+                    (name, contender) -> cases.warmUp(
+                            contender, name.equals(KAFKA) ? warmUp : warmUp.dividedBy(names.size() - 1), true));
             for (var round = 1; round <= effort.rounds(); round++) {
                 contenders.eachInRound(round, effort.rounds(), (name, contender) -> {
                     cases.throughput(name, contender, SMALL_RECORD_BYTES, effort.mebibytes() / SMALL_RECORDS_PART);
                     cases.throughput(name, contender, RECORD_BYTES, effort.mebibytes());
+                    cases.latency(name, contender, RECORD_BYTES, RATE, effort.latency());
                     if (nodes > 1) {
-                        cases.latency(name, contender, RECORD_BYTES, RATE, effort.latency());
                         cases.transactions(name, contender, RECORD_BYTES, effort.transactions());
                     }
                 });

@@ -66,7 +66,9 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     /// Sends many small requests of each kind, in turns, until the time is over. Three nodes on two processors need
     /// minutes until their code is compiled, and the compiler takes a third of the machine meanwhile.
-    void warmUp(Contender contender, Duration duration) throws Exception {
+    ///
+    /// @param transactions whether they are among the requests
+    void warmUp(Contender contender, Duration duration, boolean transactions) throws Exception {
         var endNanos = System.nanoTime() + duration.toNanos();
         while (System.nanoTime() - endNanos < 0) {
             withTopic(contender, WARM_UP_RECORD_BYTES, workload -> {
@@ -75,7 +77,9 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
                 workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
                 workload.consume(2 * records);
                 workload.latency(writingAtOnce(), WARM_UP_RATE, WARM_UP_STEP);
-                inTransactions(contender, workload, load -> load.commit(partitions, Duration.ZERO, WARM_UP_STEP));
+                if (transactions) {
+                    inTransactions(contender, workload, load -> load.commit(partitions, Duration.ZERO, WARM_UP_STEP));
+                }
             });
         }
     }

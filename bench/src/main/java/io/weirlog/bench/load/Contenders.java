@@ -80,7 +80,8 @@ final class Contenders implements AutoCloseable {
                 : Files.createTempDirectory("weirlog-load");
     }
 
-    /// @param name and for a Weirlog, options of its nodes' JVM behind it: `weirlog fsync -XX:+UseZGC`
+    /// @param name and behind it options of Weirlog's JVMs, `weirlog fsync -XX:+UseZGC`, or settings of Kafka's
+    ///     brokers, `kafka -Dnum.io.threads=2`
     static Contender start(String name, Path folder, int nodes) throws Exception {
         var options = name.indexOf(" -");
         var javaOptions = options < 0 ? "" : name.substring(options + 1);
@@ -92,7 +93,7 @@ final class Contenders implements AutoCloseable {
             case AUTH_ON -> WeirlogContender.withRights(folder, nodes, "on", javaOptions);
             case KAFKA_PORT_FSYNC -> KafkaContender.withWeirlog(folder, nodes, "fsync", javaOptions);
             case KAFKA_PORT -> KafkaContender.withWeirlog(folder, nodes, "page-cache", javaOptions);
-            case KAFKA -> KafkaContender.withKafka(folder, nodes);
+            case KAFKA -> KafkaContender.withKafka(folder, nodes, javaOptions);
             default ->
                 throw new IllegalArgumentException(
                         "--only takes some of weirlog fsync, weirlog page-cache, weirlog tls, weirlog auth off, "

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /// Kafka's own clients, with its own brokers or Weirlog's.
 final class KafkaContender implements Contender {
     private static final long ANSWER_SECONDS_MAX = 120;
+    private static final Pattern SETTING = Pattern.compile("-D([^=\\s]+)=(\\S+)");
 
     private final Nodes nodes;
     private final String addresses;
@@ -48,20 +50,17 @@ final class KafkaContender implements Contender {
         admin = Admin.create(config);
     }
 
-    static KafkaContender withKafka(Path folder, int count) throws IOException, InterruptedException {
-        var nodes = new KafkaNodes(
-                folder,
-                count,
-                // Its defaults, except that fewer than three nodes keep transactions, and deleted topics go at once.
-                Map.of(
-                        "log.segment.delete.delay.ms",
-                        "100",
-                        "log.initial.task.delay.ms",
-                        "100",
-                        "transaction.state.log.replication.factor",
-                        Integer.toString(Math.min(count, 3)),
-                        "transaction.state.log.min.isr",
-                        Integer.toString(Contender.minInSync(count))));
+    /// Its defaults, except that fewer than three nodes keep transactions, and deleted topics go at once.
+    ///
+    /// @param more settings of the brokers, each as `-Dkey=value`, separated by spaces
+    static KafkaContender withKafka(Path folder, int count, String more) throws IOException, InterruptedException {
+        var settings = new TreeMap<String, String>();
+        settings.put("log.segment.delete.delay.ms", "100");
+        settings.put("log.initial.task.delay.ms", "100");
+        settings.put("transaction.state.log.replication.factor", Integer.toString(Math.min(count, 3)));
+        settings.put("transaction.state.log.min.isr", Integer.toString(Contender.minInSync(count)));
+        SETTING.matcher(more).results().forEach(setting -> settings.put(setting.group(1), setting.group(2)));
+        var nodes = new KafkaNodes(folder, count, settings);
         nodes.startAll();
         return new KafkaContender(nodes, nodes.addresses(), Map.of());
     }

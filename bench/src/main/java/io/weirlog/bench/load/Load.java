@@ -111,7 +111,7 @@ public final class Load implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var figures = new Figures(only, Contenders.KAFKA);
+        var figures = new Figures(only, only.getLast());
         var measured = new Cases(
                 figures,
                 nodes,
@@ -122,7 +122,9 @@ public final class Load implements Callable<Integer> {
         try (var contenders = Contenders.start(only, nodes, directory)) {
             if (!Collections.disjoint(cases, EnumSet.of(Case.THROUGHPUT, Case.LATENCY, Case.TRANSACTIONS))) {
                 var warmUp = Duration.ofSeconds(warmUpSeconds).multipliedBy(nodes);
-                contenders.each("warm-up", (_, contender) -> measured.warmUp(contender, warmUp));
+                contenders.each(
+                        "warm-up",
+                        (_, contender) -> measured.warmUp(contender, warmUp, cases.contains(Case.TRANSACTIONS)));
                 for (var round = 1; round <= rounds; round++) {
                     contenders.eachInRound(round, rounds, (name, contender) -> measure(name, contender, measured));
                 }
@@ -136,7 +138,7 @@ public final class Load implements Callable<Integer> {
         }
         System.out.printf(
                 "%d nodes, %d partitions, acks=%s, idempotent=%s, compression=%s; medians of %d rounds of %d MiB"
-                        + " (lowest–highest, ×: of Kafka's)%n%n",
+                        + " (lowest–highest, ×: of the last column)%n%n",
                 nodes, partitions, acks, idempotent, compression, rounds, mebibytes);
         figures.print(System.out);
         return CommandLine.ExitCode.OK;

@@ -25,7 +25,7 @@ final class SizeCost {
         var figures = new Figures(names, names.getFirst());
         var folder = Contenders.folder(Optional.empty());
         try (var contender = Contenders.start(Contenders.PAGE_CACHE, folder, 1)) {
-            new Cases(figures, 1, 1, "all", Compression.NONE, true).warmUp(contender, warmUp);
+            new Cases(figures, 1, 1, "all", Compression.NONE, true).warmUp(contender, warmUp, false);
             for (var partitions : PARTITIONS) {
                 contender.createTopic(name(partitions), partitions, 1);
             }
