@@ -30,7 +30,6 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     private static final int WARM_UP_MEBIBYTES = 48;
     private static final int WARM_UP_RATE = 4_000;
     private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
-    /// Until the first records of a topic have found their leaders.
     private static final Duration LATENCY_LEAD = Duration.ofSeconds(1);
     /// Contenders may share a cluster, and clients remember topics by their names.
     private static final AtomicInteger TOPICS = new AtomicInteger();
@@ -76,7 +75,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
                 workload.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records);
                 workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
                 workload.consume(2 * records);
-                workload.latency(writingAtOnce(), WARM_UP_RATE, WARM_UP_STEP);
+                workload.latency(writingAtOnce(), WARM_UP_RATE, Duration.ZERO, WARM_UP_STEP);
                 if (transactions) {
                     inTransactions(contender, workload, load -> load.commit(partitions, Duration.ZERO, WARM_UP_STEP));
                 }
@@ -104,15 +103,14 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     void latency(String name, Contender contender, int recordBytes, int rate, Duration measured) throws Exception {
         withTopic(contender, recordBytes, workload -> {
-            workload.latency(writingAtOnce(), rate, LATENCY_LEAD);
             var before = ThreadUse.of(contender.nodes());
-            var micros = workload.latency(writingAtOnce(), rate, measured);
+            var micros = workload.latency(writingAtOnce(), rate, LATENCY_LEAD, measured);
             var used = ThreadUse.of(contender.nodes()).since(before);
             var row = latencyRow(recordBytes, rate);
             figures.add(row + "p50 ms", name, micros.getValueAtPercentile(50) / 1e3);
             figures.add(row + "p99 ms", name, micros.getValueAtPercentile(99) / 1e3);
             figures.add(row + "p99.9 ms", name, micros.getValueAtPercentile(99.9) / 1e3);
-            addUse(row, name, used, micros.getTotalCount() * nodes);
+            addUse(row, name, used, rate * LATENCY_LEAD.plus(measured).toSeconds() * nodes);
         });
     }
 

@@ -68,11 +68,6 @@ interface Contender extends AutoCloseable {
     /// @param writing with the acks `all`, and idempotent
     TransactionalWriter transactionalWriter(String topic, Writing writing);
 
-    /// Reads from the beginning of all partitions.
-    ///
-    /// @return how many records came: at least `records`
-    long read(String topic, long records);
-
     Reader reader(String topic);
 
     /// Opens so many readers of a topic, each of one of its partitions, from its end on, and returns when all are

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,6 +35,7 @@ public final class GreedyNeighbour implements Callable<Integer> {
     private static final int RECORD_BYTES = 1024;
     private static final int BATCH_BYTES = 128 * 1024;
     private static final int START_SECONDS_MAX = 60;
+    private static final int BURST_SECONDS = 5;
     private static final double SLOWER_MAX = 1.5;
     private static final QuotaKey KEY = QuotaKey.BYTES_WRITTEN_PER_SECOND;
     private static final QuotaSubject GREEDY =
@@ -123,10 +125,7 @@ public final class GreedyNeighbour implements Callable<Integer> {
     private void measure(Case each, WeirlogContender cluster, Path folder, Figures figures)
             throws IOException, InterruptedException {
         switch (each) {
-            case ALONE -> {
-                write(cluster, warmUpSeconds);
-                add(each, write(cluster, seconds), figures);
-            }
+            case ALONE -> add(each, write(cluster), figures);
             case LIMITED -> {
                 var access = cluster.client().admin().access();
                 access.alterQuota(GREEDY, Map.of(KEY, quotaMegabytes * 1e6), Set.of());
@@ -152,9 +151,10 @@ public final class GreedyNeighbour implements Callable<Integer> {
         double written;
         try {
             greedy.awaitLine(GreedyClient.WRITTEN, START_SECONDS_MAX);
-            write(cluster, warmUpSeconds);
+            // A quota lets a new client begin with a burst.
+            TimeUnit.SECONDS.sleep(Math.min(warmUpSeconds, BURST_SECONDS));
             var before = Progress.last(output);
-            add(each, write(cluster, seconds), figures);
+            add(each, write(cluster), figures);
             written = Progress.last(output).since(before) / nodeCount / 1e6;
         } finally {
             greedy.kill();
@@ -165,12 +165,13 @@ public final class GreedyNeighbour implements Callable<Integer> {
     }
 
     /// @return latencies in microseconds
-    private Histogram write(WeirlogContender cluster, int forSeconds) {
+    private Histogram write(WeirlogContender cluster) {
         return new Workload(cluster, MODEST, RECORD_BYTES)
                 .latency(
                         new Writing("all", Compression.NONE, Duration.ZERO, BATCH_BYTES, true),
                         rate,
-                        Duration.ofSeconds(forSeconds));
+                        Duration.ofSeconds(warmUpSeconds),
+                        Duration.ofSeconds(seconds));
     }
 
     private static void add(Case each, Histogram micros, Figures figures) {

@@ -50,11 +50,15 @@ final class KafkaContender implements Contender {
         admin = Admin.create(config);
     }
 
-    /// Its defaults, except that fewer than three nodes keep transactions, and deleted topics go at once.
+    /// Its defaults, except that fewer than three nodes keep transactions, deleted topics go at once, and the
+    /// system sizes the buffers of sockets, as it does for Weirlog.
     ///
     /// @param more settings of the brokers, each as `-Dkey=value`, separated by spaces
     static KafkaContender withKafka(Path folder, int count, String more) throws IOException, InterruptedException {
         var settings = new TreeMap<String, String>();
+        settings.put("socket.send.buffer.bytes", "-1");
+        settings.put("socket.receive.buffer.bytes", "-1");
+        settings.put("replica.socket.receive.buffer.bytes", "-1");
         settings.put("log.segment.delete.delay.ms", "100");
         settings.put("log.initial.task.delay.ms", "100");
         settings.put("transaction.state.log.replication.factor", Integer.toString(Math.min(count, 3)));
@@ -198,21 +202,6 @@ final class KafkaContender implements Contender {
                 producer.close();
             }
         };
-    }
-
-    @Override
-    public long read(String topic, long records) {
-        try (var consumer = consumer(topic)) {
-            var read = 0L;
-            while (read < records) {
-                var polled = consumer.poll(Duration.ofSeconds(10));
-                if (polled.isEmpty()) {
-                    throw new IllegalStateException("nothing came after " + read + " of " + records + " records");
-                }
-                read += polled.count();
-            }
-            return read;
-        }
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(String topic) {

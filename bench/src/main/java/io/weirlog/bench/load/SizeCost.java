@@ -13,10 +13,12 @@ import java.util.Optional;
 final class SizeCost {
     private static final List<Integer> PARTITIONS = List.of(1, 100, 5_000);
     private static final int RECORD_BYTES = 1024;
-    private static final int RECORDS = 128 * 1024;
+    private static final int RECORDS = 96 * 1024;
     private static final double DEARER_MAX = 1.15;
     private static final String CPU = "CPU s/million, client and node";
-    private static final Writing WRITING = new Writing("all", Compression.NONE, Duration.ofMillis(5), 256 * 1024, true);
+    private static final String CPU_IN_TURN = "the same, each record to the next partition";
+    /// The producer fills one batch after the other. These are small enough for each partition to get one.
+    private static final Writing WRITING = new Writing("all", Compression.NONE, Duration.ofMillis(5), 16 * 1024, true);
 
     private SizeCost() {}
 
@@ -29,17 +31,10 @@ final class SizeCost {
             for (var partitions : PARTITIONS) {
                 contender.createTopic(name(partitions), partitions, 1);
             }
+            // The first round opens the files, and does not count.
             for (var round = 0; round <= rounds; round++) {
-                for (var name : names) {
-                    var measured = new Workload(contender, name, RECORD_BYTES).produce(WRITING, RECORDS);
-                    // The first round opens the files.
-                    if (round > 0) {
-                        figures.add("records/s", name, measured.recordsPerSecond());
-                        figures.add(
-                                CPU,
-                                name,
-                                measured.clientCpuSecondsPerMillion() + measured.nodesCpuSecondsPerMillion());
-                    }
+                for (var partitions : PARTITIONS) {
+                    measure(contender, partitions, round == 0 ? new Figures(names, "") : figures);
                 }
             }
         } finally {
@@ -49,6 +44,19 @@ final class SizeCost {
         figures.print(out);
         out.println();
         new Goals().atMost(DEARER_MAX, CPU, names.getLast()).print(figures, out);
+    }
+
+    private static void measure(Contender contender, int partitions, Figures figures) {
+        var name = name(partitions);
+        var workload = new Workload(contender, name, RECORD_BYTES);
+        var measured = workload.produce(WRITING, RECORDS);
+        figures.add("records/s", name, measured.recordsPerSecond());
+        figures.add(CPU, name, cpu(measured));
+        figures.add(CPU_IN_TURN, name, cpu(workload.produceInTurn(WRITING, RECORDS / 4, partitions)));
+    }
+
+    private static double cpu(Measured measured) {
+        return measured.clientCpuSecondsPerMillion() + measured.nodesCpuSecondsPerMillion();
     }
 
     private static String name(int partitions) {

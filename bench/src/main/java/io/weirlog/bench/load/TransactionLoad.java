@@ -58,16 +58,16 @@ final class TransactionLoad {
 
     /// Writes one record to each partition and commits, again and again.
     ///
-    /// @param interval from the beginning of one transaction to that of the next, unless it takes longer
+    /// @param pause from the end of one transaction to the beginning of the next
     /// @return microseconds from the first record to the end of the commit
-    Histogram commit(int partitions, Duration interval, Duration duration) {
+    Histogram commit(int partitions, Duration pause, Duration duration) {
         var micros = new Histogram(TimeUnit.MINUTES.toMicros(5), 3);
         var endNanos = System.nanoTime() + duration.toNanos();
         while (System.nanoTime() - endNanos < 0) {
             var begunNanos = System.nanoTime();
             writeToEach(partitions);
             micros.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos));
-            Workload.awaitNanos(begunNanos + interval.toNanos());
+            Workload.awaitNanos(System.nanoTime() + pause.toNanos());
         }
         return micros;
     }

@@ -188,21 +188,6 @@ final class WeirlogContender implements Contender {
         };
     }
 
-    @Override
-    public long read(String topic, long records) {
-        try (var consumer = consumer(topic)) {
-            var read = 0L;
-            while (read < records) {
-                var polled = consumer.poll(Duration.ofSeconds(10));
-                if (polled.isEmpty()) {
-                    throw new IllegalStateException("nothing came after " + read + " of " + records + " records");
-                }
-                read += polled.size();
-            }
-            return read;
-        }
-    }
-
     private Consumer consumer(String topic) {
         return client.consumer(
                 ConsumerOptions.builder().topic(topic).start(StartAt.earliest()).build());

@@ -16,6 +16,9 @@ final class Workload {
     /// Shorter waits are spent spinning; a thread that sleeps wakes up about so late.
     private static final long SPIN_NANOS = 60_000;
 
+    private static final int LEAD_PART = 32;
+    private static final Duration POLL_MAX = Duration.ofSeconds(10);
+
     private final Contender contender;
     private final String topic;
     private final byte[][] values;
@@ -38,43 +41,83 @@ final class Workload {
         return values[(int) (index % VALUES)];
     }
 
-    /// Writes as fast as it goes.
+    /// Writes as fast as it goes. The producer chooses the partitions.
     Measured produce(Writing writing, long records) {
-        var counted = new Counted();
+        return produce(writing, records, (writer, i, outcome) -> writer.send(value(i), outcome));
+    }
+
+    /// The same, with each record to the next partition, as many keys would spread them.
+    Measured produceInTurn(Writing writing, long records, int partitions) {
+        return produce(
+                writing, records, (writer, i, outcome) -> writer.send((int) (i % partitions), value(i), outcome));
+    }
+
+    private interface Sending {
+        void send(Contender.Writer writer, long index, Outcome outcome);
+    }
+
+    /// Some more records go first and are not measured: a new producer connects, and looks up leaders.
+    private Measured produce(Writing writing, long records, Sending sending) {
         try (var writer = contender.writer(topic, writing)) {
+            write(writer, records / LEAD_PART + 1, sending);
             var watch = new Measured.Watch(contender.nodes());
-            for (var i = 0L; i < records; i++) {
-                writer.send(value(i), counted);
-            }
-            writer.flush();
-            counted.requireSuccess(records);
+            write(writer, records, sending);
             return watch.stop(records, records * values[0].length);
         }
     }
 
-    /// Reads from the beginning as many records as were written.
+    private static void write(Contender.Writer writer, long records, Sending sending) {
+        var counted = new Counted();
+        for (var i = 0L; i < records; i++) {
+            sending.send(writer, i, counted);
+        }
+        writer.flush();
+        counted.requireSuccess(records);
+    }
+
+    /// Reads from the beginning as many records as were written. The time runs from the first that come to the
+    /// last: to close Kafka's consumer takes half a second with its own brokers.
     Measured consume(long records) {
-        var watch = new Measured.Watch(contender.nodes());
-        var read = contender.read(topic, records);
-        return watch.stop(read, read * values[0].length);
+        try (var reader = contender.reader(topic)) {
+            var first = read(reader, 1);
+            var watch = new Measured.Watch(contender.nodes());
+            var rest = read(reader, records - first);
+            return watch.stop(rest, rest * values[0].length);
+        }
+    }
+
+    private static long read(Contender.Reader reader, long recordsMin) {
+        var read = new long[1];
+        while (read[0] < recordsMin) {
+            var before = read[0];
+            reader.poll(POLL_MAX, _ -> read[0]++);
+            if (read[0] == before) {
+                throw new IllegalStateException("nothing came after " + before + " of " + recordsMin + " records");
+            }
+        }
+        return read[0];
     }
 
     /// Sends at a fixed rate, each record by itself, and measures each from the moment at which it was due: what waits
     /// behind a slow one counts as slow too.
     ///
+    /// @param lead goes first and is not measured: a new producer connects, and looks up leaders
     /// @return latencies in microseconds
-    Histogram latency(Writing writing, int recordsPerSecond, Duration duration) {
+    Histogram latency(Writing writing, int recordsPerSecond, Duration lead, Duration duration) {
         var histogram = new Histogram(TimeUnit.MINUTES.toMicros(5), 3);
         var failure = new AtomicReference<Exception>();
+        var untimed = new Counted();
         try (var writer = contender.writer(topic, writing)) {
+            var first = recordsPerSecond * lead.toSeconds();
             var count = recordsPerSecond * duration.toSeconds();
             var beganNanos = System.nanoTime();
-            for (var i = 0L; i < count; i++) {
+            for (var i = 0L; i < first + count; i++) {
                 var dueNanos = beganNanos + i * TimeUnit.SECONDS.toNanos(1) / recordsPerSecond;
                 awaitNanos(dueNanos);
-                writer.send(value(i), new Timed(histogram, failure, dueNanos));
+                writer.send(value(i), i < first ? untimed : new Timed(histogram, failure, dueNanos));
             }
             writer.flush();
+            untimed.requireSuccess(first);
             if (histogram.getTotalCount() != count) {
                 throw new IllegalStateException(
                         histogram.getTotalCount() + " of " + count + " were acknowledged; " + failure);
