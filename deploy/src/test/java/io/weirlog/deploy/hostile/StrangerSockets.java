@@ -44,7 +44,9 @@ final class StrangerSockets {
 
     /// One request over HTTP.
     void playHttp(InetSocketAddress port, Tally tally) throws IOException {
-        var request = new RandomHttp(random).next();
+        var requests = new RandomHttp(random);
+        // Hardly any random request gets as far as the check of the login.
+        var request = random.nextBoolean() ? requests.valid() : requests.next();
         var answer = "";
         try (var socket = connect(port)) {
             socket.getOutputStream().write(request.bytes());
