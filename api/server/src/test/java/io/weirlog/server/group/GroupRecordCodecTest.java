@@ -148,7 +148,7 @@ class GroupRecordCodecTest {
     void valuesWithLaterFieldsBeginLikeThoseWithout() throws MalformedRecordException {
         assertValue(
                 "080710e8071803200c",
-                "2a10000000000000000500000000000000063003",
+                "2a100000000000000005000000000000000630033a06666f726d6572",
                 new GroupRecord.GroupChanged(
                         GROUP,
                         new GroupMeta(7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, List.of())),
