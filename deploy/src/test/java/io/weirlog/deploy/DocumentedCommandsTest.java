@@ -36,6 +36,7 @@ class DocumentedCommandsTest {
     private static final List<Elsewhere> ELSEWHERE = List.of(
             new Elsewhere("^\\./check", "is the run that this test belongs to"),
             new Elsewhere("^mvn ", "ExamplesTest installs the library"),
+            new Elsewhere("^bench/", "takes many minutes: LoadTest has small runs"),
             new Elsewhere(
                     "^(curl|grpcurl) ", "RecordsOverHttpTest, ReflectionTest and TransactionCommandsTest run them"),
             new Elsewhere("\\b(kubectl|helm) ", "needs Kubernetes"),
