@@ -45,7 +45,7 @@ final class ManyRules {
     private static List<AccessRule> rules() {
         var rules = new ArrayList<AccessRule>();
         rules.add(AccessRule.allow(USER, AccessOperation.CREATE, ResourceType.CLUSTER, AccessRule.CLUSTER));
-        for (var operation : List.of(AccessOperation.READ, AccessOperation.WRITE)) {
+        for (var operation : List.of(AccessOperation.READ, AccessOperation.WRITE, AccessOperation.DELETE)) {
             rules.add(AccessRule.allow(USER, operation, ResourceType.TOPIC, "rights-*"));
         }
         for (int i = 0; rules.size() < COUNT; i++) {

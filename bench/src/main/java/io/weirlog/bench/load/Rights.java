@@ -1,6 +1,7 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.Figures;
+import io.weirlog.bench.cluster.Folders;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
 import java.nio.file.Path;
@@ -24,13 +25,14 @@ public final class Rights implements Callable<Integer> {
     /// Not enough for two records.
     private static final int SMALLEST_BATCH_BYTES = 256;
 
+    private static final int WARM_UP_ROUNDS = 5;
     private static final double LEAST = 0.97;
     private static final String PRODUCE = "produce";
     private static final String CONSUME = "consume";
     private static final String PRODUCE_EACH = "produce, a request for each record";
     private static final String RATE = ", records/s";
 
-    @Option(names = "--rounds", defaultValue = "7", description = "Default ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", defaultValue = "61", description = "Default ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--nodes", defaultValue = "1", description = "Nodes, and replicas of each partition; default 1.")
@@ -47,7 +49,7 @@ public final class Rights implements Callable<Integer> {
 
     @Option(
             names = "--single-records",
-            defaultValue = "200000",
+            defaultValue = "10000",
             description = "In a round, each in a request of its own; default ${DEFAULT-VALUE}.")
     private long singleRecords;
 
@@ -63,7 +65,7 @@ public final class Rights implements Callable<Integer> {
         var names = List.of(Contenders.AUTH_OFF, Contenders.AUTH_ON);
         var figures = new Figures(names, Contenders.AUTH_OFF);
         try (var contenders = Contenders.start(names, nodes, directory)) {
-            for (var warmUp = 1; warmUp <= 2; warmUp++) {
+            for (var warmUp = 1; warmUp <= WARM_UP_ROUNDS; warmUp++) {
                 var topic = "rights-warm-up-" + warmUp;
                 contenders.each(
                         "warm-up", (name, contender) -> measure(name, contender, topic, new Figures(names, "")));
@@ -94,6 +96,8 @@ public final class Rights implements Callable<Integer> {
         add(figures, CONSUME, name, workload.consume(records));
         var single = new Writing("all", Compression.NONE, Duration.ZERO, SMALLEST_BATCH_BYTES, true);
         add(figures, PRODUCE_EACH, name, workload.produce(single, singleRecords));
+        contender.deleteTopic(topic);
+        Folders.awaitGone(contender.nodes().folder(), topic);
     }
 
     private static void add(Figures figures, String row, String name, Measured measured) {
