@@ -712,18 +712,12 @@ final class ClusterOracle {
         });
     }
 
-    private static void checkOrder(Truth truth, Map<Long, Long> producerOfValue) {
-        var found = new HashSet<Long>();
-        var lastOf = new HashMap<Long, Long>();
+    private void checkOrder(Truth truth, Map<Long, Long> producerOfValue) {
         // A producer of which nothing is left in the log is not known any more.
         var from = Math.min(Math.toIntExact(truth.deletedUpTo), truth.committed.size());
-        for (var entry : truth.committed.subList(from, truth.committed.size())) {
-            var producer = producerOfValue.get(entry.value());
-            if (producer != null) {
-                check(found.add(entry.value()), "P1: %s is there twice", entry.value());
-                var last = lastOf.put(producer, entry.value());
-                check(last == null || last < entry.value(), "P1: %s comes after %s", entry.value(), last);
-            }
-        }
+        OrderCheck.check(
+                truth.committed.subList(from, truth.committed.size()),
+                producerOfValue,
+                cluster.transactions::transactionOf);
     }
 }

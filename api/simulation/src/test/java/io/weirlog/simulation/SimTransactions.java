@@ -94,6 +94,12 @@ final class SimTransactions {
         return transaction != null && outcome(transaction).equals(Optional.of(Outcome.ABORT));
     }
 
+    /// Empty for a record outside transactions.
+    Optional<OrderCheck.Transaction> transactionOf(long value) {
+        return Optional.ofNullable(byValue.get(value))
+                .map(transaction -> new OrderCheck.Transaction(transaction.producer.epoch(), isAborted(value)));
+    }
+
     /// Whether readers of committed records may be shown it.
     boolean isVisible(long value) {
         var transaction = byValue.get(value);
