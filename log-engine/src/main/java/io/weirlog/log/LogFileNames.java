@@ -34,6 +34,8 @@ final class LogFileNames {
     /// See [CleanShutdownMarker]. The same holds of it.
     static final String CLOSED_SEGMENTS = CLEAN_SHUTDOWN + DELETED;
 
+    private static final int DIGITS = 20;
+
     private static final Pattern SEGMENT_FILE =
             Pattern.compile("(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot)");
 
@@ -45,11 +47,20 @@ final class LogFileNames {
     private LogFileNames() {}
 
     static Path segmentFile(Path directory, long baseOffset, String suffix) {
-        return directory.resolve(String.format("%020d", baseOffset) + suffix);
+        return directory.resolve(digits(baseOffset) + suffix);
+    }
+
+    /// Not by `String.format`, which writes the digits of the user's language.
+    private static String digits(long offset) {
+        var digits = Long.toString(offset);
+        return "0".repeat(DIGITS - digits.length()) + digits;
     }
 
     /// The offset in the name of a segment's file, or a snapshot's, with this suffix; empty for all other names.
     static OptionalLong baseOffset(String name, String suffix) {
+        if (!name.startsWith(suffix, DIGITS)) {
+            return OptionalLong.empty();
+        }
         var matcher = SEGMENT_FILE.matcher(name);
         if (!matcher.matches() || !matcher.group(2).equals(suffix)) {
             return OptionalLong.empty();
@@ -62,7 +73,7 @@ final class LogFileNames {
     }
 
     static Path swapFile(Path directory, SwapRange range) {
-        return directory.resolve(String.format("%020d-%020d", range.baseOffset(), range.endOffset()) + SWAP);
+        return directory.resolve(digits(range.baseOffset()) + "-" + digits(range.endOffset()) + SWAP);
     }
 
     /// What the name of a swap file says; empty for all other names.

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -105,7 +106,7 @@ public record LogFiles(Path directory, List<Long> segments) {
     }
 
     public Path segmentFile(long baseOffset, String suffix) {
-        return directory.resolve(String.format("%020d", baseOffset) + suffix);
+        return directory.resolve(String.format(Locale.ROOT, "%020d", baseOffset) + suffix);
     }
 
     /// The entries of a segment's index; bytes after the last whole entry are left out.
