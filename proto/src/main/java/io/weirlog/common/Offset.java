@@ -4,7 +4,10 @@ package io.weirlog.common;
 /// half-open, so an empty log needs no -1.
 public record Offset(long value) implements Comparable<Offset> {
     public Offset {
-        Invariant.check(value >= 0, "negative offset %s", value);
+        if (value < 0) {
+            // Not by `Invariant.check`, which would box each offset that is made.
+            throw new InvariantViolation("negative offset " + value);
+        }
     }
 
     @Override
