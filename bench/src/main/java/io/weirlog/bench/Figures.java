@@ -14,12 +14,24 @@ public final class Figures {
 
     private final List<String> contenders;
     private final String peer;
+    private final boolean byRounds;
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
 
     /// @param peer to whose figures the others' are compared
     public Figures(List<String> contenders, String peer) {
+        this(contenders, peer, false);
+    }
+
+    private Figures(List<String> contenders, String peer, boolean byRounds) {
         this.contenders = contenders;
         this.peer = peer;
+        this.byRounds = byRounds;
+    }
+
+    /// For differences that are smaller than those between rounds: ratios are [RoundRatios]. Each contender adds
+    /// one value to each row in each round.
+    public static Figures comparedByRounds(List<String> contenders, String peer) {
+        return new Figures(contenders, peer, true);
     }
 
     public void add(String row, String contender, double value) {
@@ -38,21 +50,28 @@ public final class Figures {
             for (var contender : contenders) {
                 line.append(" | ").append(cell(byContender, contender));
                 if (!contender.equals(peer)) {
-                    ratio(row, contender).ifPresent(ratio -> line.append(String.format(Locale.ROOT, ", ×%.2f", ratio)));
+                    ratio(row, contender).ifPresent(ratio -> line.append(", ").append(told(ratio, byContender, contender)));
                 }
             }
             out.println(line.append(" |"));
         });
     }
 
-    /// The median as a multiple of the peer's; empty if one of them was not measured.
+    private String told(double ratio, Map<String, List<Double>> byContender, String contender) {
+        return byRounds
+                ? RoundRatios.of(byContender.getOrDefault(contender, List.of()), byContender.getOrDefault(peer, List.of()))
+                        .toString()
+                : String.format(Locale.ROOT, "×%.2f", ratio);
+    }
+
+    /// The figure as a multiple of the peer's; empty if one of them was not measured.
     public OptionalDouble ratio(String row, String contender) {
         var byContender = rows.getOrDefault(row, Map.of());
         var values = byContender.getOrDefault(contender, List.of());
         var peers = byContender.getOrDefault(peer, List.of());
         return values.isEmpty() || peers.isEmpty() || median(peers) == 0
                 ? OptionalDouble.empty()
-                : OptionalDouble.of(median(values) / median(peers));
+                : OptionalDouble.of(byRounds ? RoundRatios.of(values, peers).median() : median(values) / median(peers));
     }
 
     /// Empty if it was not measured.

@@ -63,7 +63,7 @@ public final class Rights implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         var names = List.of(Contenders.AUTH_OFF, Contenders.AUTH_ON);
-        var figures = new Figures(names, Contenders.AUTH_OFF);
+        var figures = Figures.comparedByRounds(names, Contenders.AUTH_OFF);
         try (var contenders = Contenders.start(names, nodes, directory)) {
             for (var warmUp = 1; warmUp <= WARM_UP_ROUNDS; warmUp++) {
                 var topic = "rights-warm-up-" + warmUp;
@@ -76,8 +76,8 @@ public final class Rights implements Callable<Integer> {
             }
         }
         System.out.printf(
-                "%d B, %d nodes, %d partitions, page-cache; medians of %d rounds (lowest–highest, ×: of"
-                        + " auth.mode=off)%n%n",
+                "%d B, %d nodes, %d partitions, page-cache; medians of %d rounds (lowest–highest); ×: of"
+                        + " auth.mode=off in the same round, median (95 %% confidence)%n%n",
                 recordBytes, nodes, partitions, rounds);
         figures.print(System.out);
         System.out.println();
