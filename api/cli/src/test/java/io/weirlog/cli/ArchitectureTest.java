@@ -1,5 +1,7 @@
 package io.weirlog.cli;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -217,6 +219,18 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.weirlog.server.node..")
+                .check(WEIRLOG);
+    }
+
+    /// The package `server` itself is the foundation of its parts, and knows none but their configuration.
+    @Test
+    void theFoundationOfTheServerKnowsNoneOfItsParts() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.weirlog.server")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.weirlog.server.*..")
+                        .and(resideOutsideOfPackage("io.weirlog.server.config")))
                 .check(WEIRLOG);
     }
 
