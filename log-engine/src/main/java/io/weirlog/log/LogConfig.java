@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Durability;
+import io.weirlog.common.TopicDefaults;
 import io.weirlog.record.TimestampType;
 import java.util.OptionalLong;
 
@@ -86,26 +87,26 @@ public record LogConfig(
 
     /// Starts with the defaults.
     public static final class Builder {
-        private int segmentBytes = 1 << 30;
-        private long segmentMillis = 7L * 24 * 60 * 60 * 1000;
+        private int segmentBytes = TopicDefaults.SEGMENT_BYTES;
+        private long segmentMillis = TopicDefaults.SEGMENT_MS;
         private long segmentJitterMillis;
         private boolean preallocate;
-        private long flushMessages = Long.MAX_VALUE;
-        private long flushMillis = Long.MAX_VALUE;
-        private int segmentIndexBytes = 10 << 20;
-        private int indexIntervalBytes = 4096;
-        private int messageBytesMax = (1 << 20) + 12;
+        private long flushMessages = TopicDefaults.FLUSH_MESSAGES;
+        private long flushMillis = TopicDefaults.FLUSH_MS;
+        private int segmentIndexBytes = TopicDefaults.SEGMENT_INDEX_BYTES;
+        private int indexIntervalBytes = TopicDefaults.INDEX_INTERVAL_BYTES;
+        private int messageBytesMax = TopicDefaults.MAX_MESSAGE_BYTES;
         private int decompressedBytesMax = 64 << 20;
-        private OptionalLong retentionMillis = OptionalLong.of(7L * 24 * 60 * 60 * 1000);
+        private OptionalLong retentionMillis = OptionalLong.of(TopicDefaults.RETENTION_MS);
         private OptionalLong retentionBytes = OptionalLong.empty();
-        private long fileDeleteDelayMillis = 60_000;
-        private long timestampBeforeMaxMillis = Long.MAX_VALUE;
-        private long timestampAfterMaxMillis = 60L * 60 * 1000;
+        private long fileDeleteDelayMillis = TopicDefaults.FILE_DELETE_DELAY_MS;
+        private long timestampBeforeMaxMillis = TopicDefaults.MESSAGE_TIMESTAMP_BEFORE_MAX_MS;
+        private long timestampAfterMaxMillis = TopicDefaults.MESSAGE_TIMESTAMP_AFTER_MAX_MS;
         private long producerExpirationMillis = 24L * 60 * 60 * 1000;
         private boolean deleting = true;
         private boolean compacted;
         private CompactionConfig compaction = CompactionConfig.DEFAULTS;
-        private Durability durability = Durability.FSYNC;
+        private Durability durability = TopicDefaults.DURABILITY;
         private TimestampType timestampType = TimestampType.CREATE_TIME;
         private boolean importing;
 

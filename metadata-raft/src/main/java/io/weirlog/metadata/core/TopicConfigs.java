@@ -1,6 +1,7 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.Durability;
+import io.weirlog.common.TopicDefaults;
 import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.core.ConfigType.Flag;
 import io.weirlog.metadata.core.ConfigType.Fraction;
@@ -45,8 +46,6 @@ public final class TopicConfigs {
     public static final String UNCLEAN_LEADER_ELECTION_ENABLE = "unclean.leader.election.enable";
 
     private static final long FOREVER = Long.MAX_VALUE;
-    private static final String SEVEN_DAYS_MS = "604800000";
-    private static final String NEVER = Long.toString(FOREVER);
 
     /// The feature level that brought [#IMPORTING].
     private static final int IMPORTS_SINCE = 2;
@@ -68,30 +67,30 @@ public final class TopicConfigs {
             new ConfigKey(
                     DELETE_RETENTION_MS,
                     new Whole(0, FOREVER),
-                    "86400000",
+                    String.valueOf(TopicDefaults.DELETE_RETENTION_MS),
                     "How long a compacted topic keeps a tombstone after its first cleaning."),
             new ConfigKey(
                     DURABILITY,
                     new OneOf(Stream.of(Durability.values())
                             .map(Durability::configValue)
                             .toList()),
-                    Durability.FSYNC.configValue(),
+                    TopicDefaults.DURABILITY.configValue(),
                     "When a replica counts a record as written: once it is synced to the disk, or once it is in the"
                             + " page cache."),
             new ConfigKey(
                     FILE_DELETE_DELAY_MS,
                     new Whole(0, FOREVER),
-                    "60000",
+                    String.valueOf(TopicDefaults.FILE_DELETE_DELAY_MS),
                     "How long the files of a deleted segment stay for readers that still use them."),
             new ConfigKey(
                     FLUSH_MESSAGES,
                     new Whole(1, FOREVER),
-                    NEVER,
+                    String.valueOf(TopicDefaults.FLUSH_MESSAGES),
                     "With durability=page-cache: records after which the log is flushed."),
             new ConfigKey(
                     FLUSH_MS,
                     new Whole(0, FOREVER),
-                    NEVER,
+                    String.valueOf(TopicDefaults.FLUSH_MS),
                     "With durability=page-cache: time after which the log is flushed."),
             new ConfigKey(
                     IMPORTING,
@@ -103,27 +102,27 @@ public final class TopicConfigs {
             new ConfigKey(
                     INDEX_INTERVAL_BYTES,
                     new Whole(0, Integer.MAX_VALUE),
-                    "4096",
+                    String.valueOf(TopicDefaults.INDEX_INTERVAL_BYTES),
                     "Bytes of log between two entries of the offset index."),
             new ConfigKey(
                     MAX_COMPACTION_LAG_MS,
                     new Whole(1, FOREVER),
-                    NEVER,
+                    String.valueOf(TopicDefaults.MAX_COMPACTION_LAG_MS),
                     "The longest time that a record of a compacted topic stays out of compaction."),
             new ConfigKey(
                     MAX_MESSAGE_BYTES,
                     new Whole(0, MESSAGE_BYTES_MAX),
-                    "1048588",
+                    String.valueOf(TopicDefaults.MAX_MESSAGE_BYTES),
                     "The largest record batch accepted, after compression."),
             new ConfigKey(
                     MESSAGE_TIMESTAMP_AFTER_MAX_MS,
                     new Whole(0, FOREVER),
-                    "3600000",
+                    String.valueOf(TopicDefaults.MESSAGE_TIMESTAMP_AFTER_MAX_MS),
                     "How far a producer's timestamp may be ahead of the broker's clock."),
             new ConfigKey(
                     MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
                     new Whole(0, FOREVER),
-                    NEVER,
+                    String.valueOf(TopicDefaults.MESSAGE_TIMESTAMP_BEFORE_MAX_MS),
                     "How far a producer's timestamp may be behind the broker's clock."),
             new ConfigKey(
                     MESSAGE_TIMESTAMP_TYPE,
@@ -133,7 +132,7 @@ public final class TopicConfigs {
             new ConfigKey(
                     MIN_CLEANABLE_DIRTY_RATIO,
                     new Fraction(0, 1),
-                    "0.5",
+                    String.valueOf(TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO),
                     "The share of a log that must be uncompacted before it is compacted."),
             new ConfigKey(
                     MIN_COMPACTION_LAG_MS,
@@ -154,17 +153,17 @@ public final class TopicConfigs {
             new ConfigKey(
                     RETENTION_MS,
                     new Whole(-1, FOREVER),
-                    SEVEN_DAYS_MS,
+                    String.valueOf(TopicDefaults.RETENTION_MS),
                     "How long records are kept before their segments are deleted; -1 for ever."),
             new ConfigKey(
                     SEGMENT_BYTES,
                     new Whole(4096, Integer.MAX_VALUE),
-                    "1073741824",
+                    String.valueOf(TopicDefaults.SEGMENT_BYTES),
                     "The size at which a new segment is begun."),
             new ConfigKey(
                     SEGMENT_INDEX_BYTES,
                     new Whole(64, Integer.MAX_VALUE),
-                    "10485760",
+                    String.valueOf(TopicDefaults.SEGMENT_INDEX_BYTES),
                     "The size of an index at which a new segment is begun."),
             new ConfigKey(
                     SEGMENT_JITTER_MS,
@@ -172,7 +171,7 @@ public final class TopicConfigs {
                     "0",
                     "The most that is subtracted at random from segment.ms, so that segments do not all end at the"
                             + " same time."),
-            new ConfigKey(SEGMENT_MS, new Whole(1, FOREVER), SEVEN_DAYS_MS, "The age at which a new segment is begun."),
+            new ConfigKey(SEGMENT_MS, new Whole(1, FOREVER), String.valueOf(TopicDefaults.SEGMENT_MS), "The age at which a new segment is begun."),
             new ConfigKey(
                     UNCLEAN_LEADER_ELECTION_ENABLE,
                     new Flag(),
