@@ -3,6 +3,9 @@ package io.weirlog.common;
 import java.util.Comparator;
 
 /// One partition of one creation of a topic; `partition` counts from 0.
+///
+/// The partitions of a topic have consecutive hash codes. `Set.copyOf` and `Map.copyOf` probe linearly, and take
+/// quadratic time for thousands of them.
 public record TopicPartition(TopicId topicId, int partition) implements Comparable<TopicPartition> {
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topicId).thenComparingInt(TopicPartition::partition);

@@ -79,7 +79,7 @@ final class KnownWatermarks {
         }
 
         private synchronized Map<TopicPartition, Offset> copy() {
-            return Map.copyOf(known);
+            return new HashMap<>(known); // Not `Map.copyOf`: see `TopicPartition`.
         }
 
         void write() throws IOException {
