@@ -21,6 +21,11 @@ final class FlushPolicy {
         this.asked = asked;
     }
 
+    /// Whether time alone can make a sync due.
+    boolean awaitsTime(LogConfig config) {
+        return unflushedSinceMillis.isPresent() && config.flushMillis() != Long.MAX_VALUE;
+    }
+
     /// To be asked after each append and every now and then.
     ///
     /// @param closedEnd where the last closed segment ends

@@ -113,6 +113,11 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     }
 
     @Override
+    public long restMillis() {
+        return follower.restMillis();
+    }
+
+    @Override
     public void changed(PartitionAssignment changed) {
         // Whom the in-sync set counts is the leader's affair.
     }

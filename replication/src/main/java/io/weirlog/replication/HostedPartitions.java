@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The partitions of a broker, and their owners. For any thread, but that partitions are added and removed
 /// by one.
@@ -97,12 +98,18 @@ final class HostedPartitions {
     }
 
     /// What fails in one partition must not keep the tick from the others.
-    void tick() {
+    void tick(LongSupplier nowMillis) {
         for (var shard : shards) {
             if (!closing) {
-                shard.executeIfAlive(() -> hosts.values().stream()
-                        .filter(host -> host.shard().equals(shard))
-                        .forEach(host -> Shard.guarded(host, host::tick)));
+                shard.executeIfAlive(() -> tick(shard, nowMillis.getAsLong()));
+            }
+        }
+    }
+
+    private void tick(Shard shard, long nowMillis) {
+        for (var host : hosts.values()) {
+            if (host.shard().equals(shard)) {
+                host.tick(nowMillis);
             }
         }
     }

@@ -123,6 +123,11 @@ final class LeaderRole implements PartitionRole {
     }
 
     @Override
+    public long restMillis() {
+        return leader.isAtRest() ? Long.MAX_VALUE : 0;
+    }
+
+    @Override
     public void changed(PartitionAssignment changed) {
         var before = assignment;
         assignment = changed;

@@ -24,6 +24,10 @@ import org.slf4j.LoggerFactory;
 /// owner thread.
 final class PartitionHost implements Shard.Member, KeeperHost {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
+    /// Rare enough to cost nothing. Whatever a partition may have missed, it sees then.
+    private static final long REST_MILLIS_MAX = 30_000;
+
+    private static final long NONE = Long.MIN_VALUE;
 
     private final Shard shard;
     private final HostServices services;
@@ -38,6 +42,10 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     private volatile PartitionAssignment assignment;
     private boolean logIsKept;
+    /// Ticks before then are left out, unless it is woken.
+    private long restsUntilMillis = NONE;
+    /// The time of the last tick that was left out, which the role has not been told yet.
+    private long missedTickMillis = NONE;
 
     /// What partitions leave to threads that wait for their disks.
     interface Disk {
@@ -219,6 +227,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
         if (published.isClosed()) {
             return;
         }
+        restsUntilMillis = NONE;
         roles.end(AppendResult.UnknownCause.STORAGE_FAILED, message);
         published.publish(new PartitionView.Failed(message));
         turn.refuse();
@@ -291,13 +300,51 @@ final class PartitionHost implements Shard.Member, KeeperHost {
         roles.leader().ifPresent(leader -> leader.gone(stream));
     }
 
-    void tick() {
+    /// A partition with which nothing happens rests: its ticks are left out. Each would fetch dozens of objects from
+    /// memory, and a broker has thousands of such partitions.
+    ///
+    /// @param shardMillis when the owner began to tick its partitions
+    void tick(long shardMillis) {
+        if (shardMillis < restsUntilMillis) {
+            missedTickMillis = shardMillis;
+            return;
+        }
+        restsUntilMillis = NONE;
+        missedTickMillis = NONE;
+        Shard.guarded(this, this::tickAndRest);
+    }
+
+    private void tickAndRest() {
         outages.tick();
         makeUpFor();
         roles.flushIfDue();
+        // Not of the tick's beginning: the role may have begun since.
+        var nowMillis = services.nowMillis();
+        tickRole(nowMillis);
+        restsUntilMillis = nowMillis + Math.min(restMillis(), REST_MILLIS_MAX);
+    }
+
+    private void tickRole(long nowMillis) {
         if (assignment.metadata().replicas().size() > 1) {
-            // Not of the tick's beginning: the role may have begun since.
-            roles.current().ifPresent(role -> role.tick(services.nowMillis()));
+            roles.current().ifPresent(role -> role.tick(nowMillis));
+        }
+    }
+
+    private long restMillis() {
+        var role = roles.current();
+        return role.isEmpty() || roles.isPromoting() || published.isFailed() || log.needsTicks()
+                ? 0
+                : role.get().restMillis();
+    }
+
+    /// The role knows the time from ticks alone: without the last one, a leader would take the rest for lag.
+    @Override
+    public void wake() {
+        restsUntilMillis = NONE;
+        var missedMillis = missedTickMillis;
+        if (missedMillis != NONE) {
+            missedTickMillis = NONE;
+            Shard.guarded(this, () -> tickRole(missedMillis));
         }
     }
 

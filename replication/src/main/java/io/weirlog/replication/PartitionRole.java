@@ -11,6 +11,10 @@ interface PartitionRole {
     /// Several times a second.
     void tick(long nowMillis);
 
+    /// Right after a tick: for how long further ticks would do nothing but tell the time, unless something else
+    /// happens. [Long#MAX_VALUE]: for ever.
+    long restMillis();
+
     /// The metadata have changed within the same leader epoch.
     void changed(PartitionAssignment assignment);
 

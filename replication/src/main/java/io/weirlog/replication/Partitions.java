@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,7 +169,7 @@ public final class Partitions implements AutoCloseable {
             timer.every(config.watermarkCheckpointInterval().toMillis(), () -> noteWatermarks(folder));
         }
         janitor.every(TICK_MILLIS, this::reportRecovery);
-        ticks.every(TICK_MILLIS, hosted::tick);
+        ticks.every(TICK_MILLIS, () -> hosted.tick(services::nowMillis));
         ticks.every(TICK_MILLIS, followers::tick);
         config.reassignmentBytesPerSecond().ifPresent(bytes -> {
             var throttle = new ReassignmentThrottle(bytes, services.clock()::nanoTime);
@@ -449,7 +451,8 @@ public final class Partitions implements AutoCloseable {
 
     /// The partitions that are hosted now.
     public Set<TopicPartition> ids() {
-        return Set.copyOf(hosted.ids());
+        // Not `Set.copyOf`: see `TopicPartition`.
+        return Collections.unmodifiableSet(new HashSet<>(hosted.ids()));
     }
 
     /// Stops hosting a topic's partitions and puts their directories aside, for a topic that is not in the metadata

@@ -88,6 +88,12 @@ final class ReplicaLog {
         }
     }
 
+    /// Whether there is something to be flushed or tried again in time.
+    boolean needsTicks() {
+        var openLog = log;
+        return openLog == null || syncIsMissing || flushes.awaitsTime(openLog.config());
+    }
+
     void syncIfMissing() {
         if (syncIsMissing) {
             syncIsMissing = false;

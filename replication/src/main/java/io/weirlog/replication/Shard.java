@@ -46,6 +46,9 @@ final class Shard implements Execution.Turns, AutoCloseable {
         /// For people.
         String name();
 
+        /// Comes before each append and each task for it.
+        void wake();
+
         /// Takes an append, to be written at the end of the turn.
         void collect(AppendCommand command);
 
@@ -153,6 +156,7 @@ final class Shard implements Execution.Turns, AutoCloseable {
     }
 
     private void collect(Request request) {
+        request.member.wake();
         request.member.collect(request.command);
         active.add(request.member);
     }
@@ -193,6 +197,7 @@ final class Shard implements Execution.Turns, AutoCloseable {
     /// Runs `work`, which concerns `member`, on the owner thread.
     void executeFor(Member member, Runnable work) {
         execute(() -> {
+            member.wake();
             guarded(member, work);
             if (member.hasWaiters()) {
                 waiting.add(member);

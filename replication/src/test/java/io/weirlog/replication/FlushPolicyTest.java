@@ -44,6 +44,16 @@ class FlushPolicyTest {
     }
 
     @Test
+    void timeCountsOnlyWithSomethingUnflushedAndALimit() {
+        assertFalse(policy.awaitsTime(CONFIG));
+        assertFalse(isDue(101, 0));
+        assertTrue(policy.awaitsTime(CONFIG));
+        assertFalse(policy.awaitsTime(LogConfig.defaults()));
+        assertTrue(isDue(101, 1000));
+        assertFalse(policy.awaitsTime(CONFIG));
+    }
+
+    @Test
     void aLogThatWasCutCountsFromItsNewEnd() {
         assertFalse(isDue(109, 0));
         assertFalse(isDue(50, 0));

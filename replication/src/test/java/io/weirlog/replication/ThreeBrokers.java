@@ -91,7 +91,7 @@ abstract class ThreeBrokers {
                                 1,
                                 Duration.ofMinutes(1),
                                 Duration.ofMillis(50),
-                                Duration.ofMillis(600),
+                                lagMax(),
                                 Duration.ofSeconds(1),
                                 CleanerConfig.DEFAULTS)
                         .withRoom(new Room(id)),
@@ -101,6 +101,11 @@ abstract class ThreeBrokers {
         transports.put(id, transport);
         brokers.put(id, broker);
         reachable.put(id, broker.followers());
+    }
+
+    /// `replica.lag.time.max.ms`
+    Duration lagMax() {
+        return Duration.ofMillis(600);
     }
 
     private final class Room implements DiskRoom {

@@ -103,6 +103,16 @@ public class FollowerPartition {
         return state == State.FOLLOWING;
     }
 
+    /// For how long after the last tick further ticks would do nothing but tell the time, unless another event
+    /// comes. All but the last of them may be left out.
+    public long restMillis() {
+        return isFollowing() ? Math.max(0, heardMillis + silenceMillisMax() - nowMillis) : 0;
+    }
+
+    private long silenceMillisMax() {
+        return SILENCE_MILLIS_MAX << unansweredOpenings;
+    }
+
     public List<FollowerEffect> step(FollowerEvent event) {
         var effects = new ArrayList<FollowerEffect>();
         switch (event) { // No default: a new event must not compile until it is handled.
@@ -302,7 +312,7 @@ public class FollowerPartition {
         nowMillis = now;
         if (state == State.WAITING && now - waitingSinceMillis >= terms.retryMillis()) {
             open(effects);
-        } else if (now - heardMillis >= SILENCE_MILLIS_MAX << unansweredOpenings) {
+        } else if (now - heardMillis >= silenceMillisMax()) {
             onSilence(effects);
         }
     }

@@ -192,6 +192,13 @@ class Followers {
         return false;
     }
 
+    /// Whether all follow and have acknowledged everything: then time does not count against any of them.
+    boolean haveEverything() {
+        return !areBehind()
+                && followers.values().stream()
+                        .allMatch(progress -> progress.followingSession().isPresent());
+    }
+
     /// See [LeaderPartition#copiedEnd].
     Offset copiedEnd() {
         return followers.values().stream()

@@ -135,6 +135,12 @@ public class LeaderPartition {
         return !inSync.isSettled();
     }
 
+    /// Right after a tick: whether further ticks would do nothing but tell the time, until another event comes.
+    /// Then all but the last of them may be left out.
+    public boolean isAtRest() {
+        return inSync.isSettled() && proof.isIdle() && followers.haveEverything();
+    }
+
     /// How far each follower is behind, as of the last tick.
     public Map<BrokerId, ReplicaLag> lags() {
         return followers.lags();

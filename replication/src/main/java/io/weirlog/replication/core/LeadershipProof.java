@@ -116,6 +116,10 @@ final class LeadershipProof {
         }
     }
 
+    boolean isIdle() {
+        return round == NONE;
+    }
+
     void tick(List<LeaderEffect> effects) {
         if (round != NONE && ticked && !controllerAsked) {
             askController(effects);

@@ -1,0 +1,42 @@
+package io.weirlog.replication;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.log.LogConfig;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A partition with which nothing happens gets no ticks.
+class RestTest extends ThreeBrokers {
+    private static final Duration LAG_MAX = Duration.ofSeconds(3);
+
+    @Override
+    Duration lagMax() {
+        return LAG_MAX;
+    }
+
+    @Test
+    void afterARestAFollowerThatHangsGetsItsWholeTimeAndThenLeaves() throws Exception {
+        start(LogConfig.defaults(), 2);
+        appended(ONE);
+        awaitSameLogs(ALL, 2);
+        var restNanos = System.nanoTime();
+        await(() -> since(restNanos).compareTo(LAG_MAX.plusMillis(500)) > 0);
+        disk.silence(folder.resolve(THREE.toString()));
+        try {
+            var appendNanos = System.nanoTime();
+            var _ = append(ONE, Acks.ALL);
+            await(() -> controller().current().metadata().inSync().equals(List.of(ONE, TWO)));
+            var waited = since(appendNanos);
+            assertTrue(waited.compareTo(LAG_MAX.dividedBy(2)) > 0, "it had to leave after " + waited);
+        } finally {
+            disk.answer();
+        }
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+}
