@@ -11,6 +11,7 @@ import io.weirlog.metadata.core.AccessRequest;
 import io.weirlog.metadata.core.MetadataCommand;
 import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.RequestId;
+import io.weirlog.server.internal.MetadataSpread;
 import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
@@ -61,11 +62,18 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     private final TopicLookup metadata;
     private final MetadataClient client;
     private final MetadataRequests requests;
+    private final MetadataSpread spread;
     private final AccessLists lists;
     private final AccessControl access;
 
     /// @param access logs clients in
-    public AccessApi(TopicLookup metadata, MetadataClient client, AccessControl access, Executor executor) {
+    public AccessApi(
+            TopicLookup metadata,
+            MetadataClient client,
+            MetadataSpread spread,
+            AccessControl access,
+            Executor executor) {
+        this.spread = spread;
         this.access = access;
         this.metadata = metadata;
         this.client = client;
@@ -251,6 +259,7 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         lists.quotas(request, response);
     }
 
+    /// Answers once the other brokers know the change: the client may go to any of them next.
     private <R> void propose(
             ByteString requestId, AccessRequest request, LongFunction<R> answer, StreamObserver<R> response) {
         MetadataRequests.id(requestId, response)
@@ -259,7 +268,10 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                         MetadataReply.Done.class,
                         "",
                         response,
-                        done -> MetadataRequests.answer(response, answer.apply(done.index()))));
+                        done -> MetadataRequests.answerWhen(
+                                spread.reached(done.index()),
+                                response,
+                                _ -> MetadataRequests.answer(response, answer.apply(done.index())))));
     }
 
     /// Refuses a request that cannot be translated.

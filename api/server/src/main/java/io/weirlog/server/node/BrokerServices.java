@@ -34,6 +34,7 @@ import io.weirlog.server.internal.BrokerApi;
 import io.weirlog.server.internal.BrokerObservations;
 import io.weirlog.server.internal.BrokerReports;
 import io.weirlog.server.internal.Inquiry;
+import io.weirlog.server.internal.MetadataSpread;
 import io.weirlog.server.internal.NodeIdentity;
 import io.weirlog.server.internal.NodeVersions;
 import io.weirlog.server.internal.OwnObservations;
@@ -216,13 +217,14 @@ final class BrokerServices implements AutoCloseable {
         var arrivals = new Arrivals(config.limits());
         watch.measure(memory, arrivals, unread);
         var transactionApi = transactions.api(new ServiceLogs(producer, groups.port()), memory);
+        var spread = new MetadataSpread(identity, metadata.feed(), metadata.connections(), executor);
         List<ServerServiceDefinition> services = List.of(
                 producer.definition(),
                 consumer.definition(Optional.of(groups.port())),
                 groups.api().bindService(),
                 transactionApi.bindService(),
                 admin.bindService(),
-                new AccessApi(topics, metadata.requests(), access, executor).bindService(),
+                new AccessApi(topics, metadata.requests(), spread, access, executor).bindService(),
                 new ClusterApi(facts, metadata.requests(), snapshots, OpenPorts.notices(config), observations, executor)
                         .bindService(),
                 new ExplainApi(snapshots, groups.api(), transactionApi, access.fixed()).bindService(),
