@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -23,6 +24,7 @@ import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.Appended;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
@@ -34,16 +36,20 @@ import io.weirlog.v1.DeleteUserRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.FetchPartition;
+import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.InitProducerRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.RecordForm;
 import io.weirlog.wire.Problems;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -156,6 +162,16 @@ class MixedAuthModesTest {
                 .build();
     }
 
+    private static AppendRequest append(int partition, String clientId, int sequence) {
+        return append(partition, 0, 0, 0).toBuilder()
+                .setProducer(ProducerSequence.newBuilder().setClientId(clientId).setBaseSequence(sequence))
+                .build();
+    }
+
+    private Appended appended(String user, int node, AppendRequest request) {
+        return producer(user, node).append(request).getResults(0).getAppended();
+    }
+
     private static void assertNotAllowed(Executable call) {
         assertEquals(
                 ErrorReason.ERROR_REASON_NOT_ALLOWED,
@@ -193,6 +209,62 @@ class MixedAuthModesTest {
             var _ = producer("ann", ON).append(append(partition, id, 0, 0));
         }
         var _ = producer("bob", OBSERVE).append(encoded);
+    }
+
+    /// Otherwise the second user's records would be acknowledged as a repetition of the first one's.
+    @Test
+    void aChosenNameTakesARight() {
+        var _ = access().alterRules(AlterRulesRequest.newBuilder()
+                .addAdd(rule("ann", AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID, "meter-1"))
+                .build());
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            var first = append(partition, "meter-1", 0);
+            var second = append(partition, "meter-1", 1);
+            assertFalse(appended("ann", ON, first).getRepeated());
+            assertNotAllowed(() -> appended("bob", ON, first));
+            assertNotAllowed(() -> appended("bob", ON, second));
+            assertFalse(appended("ann", ON, second).getRepeated());
+            assertFalse(appended("bob", OBSERVE, append(partition, "meter-2", 0)).getRepeated());
+        }
+    }
+
+    @Test
+    void aNameKeepsItsSequenceAtNodesOfAnyMode() {
+        var _ = access().alterRules(AlterRulesRequest.newBuilder()
+                .addAdd(rule("ann", AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID, "gauge"))
+                .build());
+        for (var name : List.of("gauge", UUID.randomUUID().toString())) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                for (int node : NODES) {
+                    var request = append(partition, name, NODES.indexOf(node));
+                    var first = appended("ann", node, request);
+                    assertFalse(first.getRepeated());
+                    for (int other : NODES) {
+                        assertEquals(
+                                first.getBaseOffset(),
+                                appended("ann", other, request).getBaseOffset());
+                    }
+                }
+            }
+        }
+    }
+
+    /// Readers see that id in each batch. A name has no next epoch, so its writer would be fenced for good.
+    @Test
+    void nobodyUsesTheIdOfANameWithoutTheName() {
+        var name = UUID.randomUUID().toString();
+        long offset = appended("ann", ON, append(0, name, 0)).getBaseOffset();
+        var read = ConsumerServiceGrpc.newBlockingStub(as("bob", ON))
+                .fetch(FetchRequest.newBuilder()
+                        .setForm(RecordForm.RECORD_FORM_BATCHES)
+                        .addPartitions(
+                                FetchPartition.newBuilder().setTopic("orders").setOffset(offset))
+                        .build());
+        long id = RecordBatch.of(read.getPartitions(0).getBatches().asReadOnlyByteBuffer())
+                .producerId();
+        assertNotAllowed(() -> appended("bob", ON, append(0, id, 1, 0)));
+        assertNotAllowed(() -> appended("bob", ON, append(0, id, 0, 1)));
+        assertFalse(appended("ann", ON, append(0, name, 1)).getRepeated());
     }
 
     @Test

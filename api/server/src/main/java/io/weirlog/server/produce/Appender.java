@@ -136,7 +136,9 @@ final class Appender {
             return appends.foreignProducer(peer.get(), order.batch().get(), order.isTransactional());
         }
         return order.producer()
-                .flatMap(given -> appends.foreignProducer(peer.get(), given.getProducerId(), order.isTransactional()));
+                .flatMap(given -> given.getClientId().isEmpty()
+                        ? appends.foreignProducer(peer.get(), given.getProducerId(), order.isTransactional())
+                        : appends.foreignName(peer.get(), given.getClientId()));
     }
 
     private Prepared admit(AppendOrder order, TopicImage topic, ReceivedPayload batch) {

@@ -92,6 +92,11 @@ public final class BatchAppends {
         return peer.flatMap(client -> guard.producerRefusal(client, producerId, inTransaction));
     }
 
+    /// The same for the `producer.client_id` of plain records.
+    Optional<Problem> foreignName(Optional<ClientIdentity> peer, String name) {
+        return peer.flatMap(client -> guard.producerNameRefusal(client, name));
+    }
+
     /// Whether a batch may go to its partition's leader.
     sealed interface Admission {
         record Admitted(CheckedBatch batch) implements Admission {}

@@ -73,6 +73,11 @@ public interface Guard {
         return Optional.empty();
     }
 
+    /// What to tell a client that may not write under this `producer.client_id`. Records the refusal.
+    default Optional<Problem> producerNameRefusal(ClientIdentity client, String name) {
+        return Optional.empty();
+    }
+
     /// Records a login that was refused, for ports whose clients log in by an exchange.
     default void refused(ClientIdentity client, LoginRefused why) {}
 

@@ -1,6 +1,7 @@
 package io.weirlog.server.security;
 
 import io.grpc.Status;
+import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
@@ -61,7 +62,17 @@ final class Needs {
         return Problems.problem(
                 Status.Code.PERMISSION_DENIED,
                 ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                "producer id " + producerId + " belongs to another user or to a transactional id: ask for a new one");
+                "producer id " + producerId
+                        + " belongs to another user, a transactional id or a `client_id`: ask for a new one");
+    }
+
+    /// Says why an append outside a transaction needs the right to a transactional id.
+    static Problem chosenName(ClientIdentity client, String name) {
+        var need = Need.transactionalId(Operation.WRITE, name);
+        return problem(client, need).toBuilder()
+                .setMessage("another user could choose the same `producer.client_id`: use a random UUID, or give '"
+                        + client.principalName() + "' the right to " + describe(need))
+                .build();
     }
 
     static Problem problem(LoginRefused refused) {

@@ -93,6 +93,14 @@ final class RuleGuard implements Guard {
                 : Optional.of(Needs.foreignProducer(producerId));
     }
 
+    /// Writers of one name disturb each other like those of one transactional id, so the same right decides.
+    @Override
+    public Optional<Problem> producerNameRefusal(ClientIdentity client, String name) {
+        return ProducerOwners.isRandom(name) || allows(client, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, name)
+                ? Optional.empty()
+                : Optional.of(Needs.chosenName(client, name));
+    }
+
     boolean allows(ClientIdentity client, Need need) {
         return missing(client, List.of(need)).isEmpty();
     }

@@ -80,11 +80,39 @@ class ProducerOwnersTest {
         return outcome.get(20, TimeUnit.SECONDS);
     }
 
+    /// The limit that `docs/security.md` states.
+    @Test
+    void usersWithTheSameMarkAreNotToldApart() {
+        long id = ProducerOwners.ofClient(7, NOBODY.provedToBe("svc-an"));
+        assertTrue(ProducerOwners.mayUse(NOBODY.provedToBe("svc-c0"), id, false));
+    }
+
+    @Test
+    void nobodyOwnsTheIdOfAName() {
+        assertFalse(ProducerOwners.mayUse(ANN, MetadataLimits.PRODUCER_IDS_END, false));
+        assertFalse(ProducerOwners.mayUse(ANN, Long.MAX_VALUE, true));
+    }
+
+    /// The first three are as the examples in Node.js, in Python and Go, and in C++ make them.
+    @Test
+    void randomNamesAreToldFromChosenOnes() {
+        for (var name : List.of(
+                "3b241101-e2bb-4255-8caf-4136c566a962",
+                "3b241101e2bb42558caf4136c566a962",
+                "3499211612-581869302-3890346734",
+                "shop/3B241101-E2BB-4255-8CAF-4136C566A962")) {
+            assertTrue(ProducerOwners.isRandom(name), name);
+        }
+        for (var name : List.of("meter-1", "orders-service-production-writer-1", "import-2026-12-24-17-45-03")) {
+            assertFalse(ProducerOwners.isRandom(name), name);
+        }
+    }
+
     @Test
     void otherIdsHaveNoOwner() {
         assertEquals(7, ProducerOwners.ofClient(7, NOBODY));
         assertEquals(1L << 32, ProducerOwners.ofClient(1L << 32, ANN));
-        for (long id : new long[] {-1, 7, 1L << 32, MetadataLimits.PRODUCER_IDS_END | (1L << 52)}) {
+        for (long id : new long[] {-1, 7, 1L << 32, MetadataLimits.PRODUCER_IDS_END - 1}) {
             assertTrue(ProducerOwners.mayUse(ANN, id, false), Long.toHexString(id));
         }
     }

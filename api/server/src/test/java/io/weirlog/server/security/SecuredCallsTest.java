@@ -232,6 +232,17 @@ class SecuredCallsTest {
                             .getProblem()
                             .getReason());
         }
+        var named = append(3, "orders").toBuilder();
+        named.getAppendBuilder().setProducer(ProducerSequence.newBuilder().setClientId("meter-1"));
+        requests.onNext(named.build());
+        assertEquals(
+                "another user could choose the same `producer.client_id`: use a random UUID, or give 'writer' the"
+                        + " right to WRITE transactional id meter-1",
+                ((ProduceResponse) answers.next())
+                        .getResult()
+                        .getFailure()
+                        .getProblem()
+                        .getMessage());
         requests.onNext(append(2, "orders"));
         assertTrue(((ProduceResponse) answers.next()).getResult().hasAppended());
         node.withdraw(SecuredNode.rule(
