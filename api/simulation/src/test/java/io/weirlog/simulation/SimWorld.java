@@ -1,16 +1,29 @@
 package io.weirlog.simulation;
 
 import java.io.PrintStream;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Virtual time, chance, and the trace of one run: all that makes a seed give the same run again.
 final class SimWorld {
+    private record Event(long atMicros, int tieBreak, long number, Runnable action) implements Comparable<Event> {
+        @Override
+        public int compareTo(Event that) {
+            var byTime = Long.compare(atMicros, that.atMicros);
+            if (byTime != 0) {
+                return byTime;
+            }
+            var byChance = Integer.compare(tieBreak, that.tieBreak);
+            return byChance != 0 ? byChance : Long.compare(number, that.number);
+        }
+    }
+
     /// Gives the numbers of its parent, without the price of being shared by threads.
     private static final class Chance extends Random {
         private static final long serialVersionUID = 1;
@@ -31,13 +44,14 @@ final class SimWorld {
         }
     }
 
-    private final EventQueue queue = new EventQueue();
+    private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private final Random order;
     private final long seed;
     private final Optional<PrintStream> story;
-    private final Map<String, Long> coverage = new HashMap<>();
+    private final TreeMap<String, Long> coverage = new TreeMap<>();
     private long nowMicros;
     private long events;
+    private long scheduled;
     private long traceHash = 1;
     private @Nullable RuntimeException failure;
 
@@ -73,18 +87,20 @@ final class SimWorld {
     }
 
     void after(long micros, Runnable action) {
-        queue.add(nowMicros + Math.max(0, micros), order.nextInt(), action);
+        queue.add(new Event(nowMicros + Math.max(0, micros), order.nextInt(), scheduled++, action));
     }
 
     /// Runs the next event; false if it is not due before then.
     boolean runNext(long untilMicros) {
-        if (queue.isEmpty() || queue.firstMicros() > untilMicros) {
+        var next = queue.peek();
+        if (next == null || next.atMicros() > untilMicros) {
             nowMicros = Math.max(nowMicros, untilMicros); // A wait within an event may have gone further.
             return false;
         }
-        nowMicros = Math.max(nowMicros, queue.firstMicros());
+        queue.remove();
+        nowMicros = Math.max(nowMicros, next.atMicros());
         events++;
-        queue.removeFirst().run();
+        next.action().run();
         var found = failure;
         if (found != null) {
             throw found;

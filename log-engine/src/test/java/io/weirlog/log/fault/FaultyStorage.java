@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringTokenizer;
 
 /// A disk in memory that knows what is durable apart from what was written.
 ///
@@ -203,13 +202,11 @@ public final class FaultyStorage implements Storage {
 
     private Optional<Node> find(Path path) {
         Node node = root;
-        // As text: a path for each name would cost a simulation a twentieth of its time.
-        var separator = path.getFileSystem().getSeparator();
-        for (var names = new StringTokenizer(path.toAbsolutePath().toString(), separator); names.hasMoreTokens(); ) {
+        for (var name : path.toAbsolutePath()) {
             if (!(node instanceof Node.Directory directory)) {
                 return Optional.empty();
             }
-            var next = directory.entries().get(names.nextToken());
+            var next = directory.entries().get(name.toString());
             if (next == null) {
                 return Optional.empty();
             }
