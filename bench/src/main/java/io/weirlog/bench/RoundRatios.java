@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
 ///
 /// The interval says how much more rounds could change. It does not cover what differs between two starts of the
 /// same program, such as the decisions of its compiler.
-record RoundRatios(double median, double low, double high) {
+record RoundRatios(double median, double low, double high, int rounds) {
+    /// With fewer, even the range of all ratios holds the true median less often.
+    private static final int INTERVAL_ROUNDS_MIN = 6;
     /// Of the normal distribution, for 95 %.
     private static final double DEVIATIONS = 1.96;
 
@@ -27,11 +29,13 @@ record RoundRatios(double median, double low, double high) {
         // How many ratios lie below the true median is binomial, whatever their distribution is.
         var outside = (int) Math.max(0, (count - 1 - DEVIATIONS * Math.sqrt(count)) / 2);
         return new RoundRatios(
-                (sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[outside], sorted[count - 1 - outside]);
+                (sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[outside], sorted[count - 1 - outside], count);
     }
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "×%.3f (%.3f–%.3f)", median, low, high);
+        return rounds < INTERVAL_ROUNDS_MIN
+                ? String.format(Locale.ROOT, "×%.3f", median)
+                : String.format(Locale.ROOT, "×%.3f (%.3f–%.3f)", median, low, high);
     }
 }

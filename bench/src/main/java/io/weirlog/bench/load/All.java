@@ -28,6 +28,9 @@ public final class All implements Callable<Integer> {
     /// Small records take longer for the same bytes.
     private static final int SMALL_RECORDS_PART = 4;
 
+    /// The rounds of sizes are short, and their differences small.
+    private static final int SIZE_ROUNDS_TIMES = 2;
+
     private static final Goals GOALS = withGoalsOfKafkaPort(new Goals())
             .atMost(0.5, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", PAGE_CACHE)
             .atMost(1, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", FSYNC)
@@ -75,7 +78,7 @@ public final class All implements Callable<Integer> {
                         rounds.orElse(5), 384, Duration.ofSeconds(40), Duration.ofSeconds(5), Duration.ofSeconds(2));
         print("Three nodes, three replicas, acks=all", measure(3, effort), GOALS);
         print("One node", measure(1, effort), GOALS_OF_ONE);
-        SizeCost.print(effort.rounds(), effort.warmUp(), System.out);
+        SizeCost.print(quick ? effort.rounds() : SIZE_ROUNDS_TIMES * effort.rounds(), effort.warmUp(), System.out);
         return CommandLine.ExitCode.OK;
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// Clusters that are up at the same time and take turns: what disturbs the machine for a while meets all of them.
 final class Contenders implements AutoCloseable {
@@ -39,11 +40,21 @@ final class Contenders implements AutoCloseable {
 
     /// @param directory where the nodes' data go; empty: a temporary folder
     static Contenders start(List<String> names, int nodes, Optional<Path> directory) throws Exception {
+        return start(names, name -> name, nodes, directory);
+    }
+
+    /// Single nodes of one kind, under names of the caller's.
+    static Contenders startAlike(List<String> names, String kind) throws Exception {
+        return start(names, _ -> kind, 1, Optional.empty());
+    }
+
+    private static Contenders start(List<String> names, UnaryOperator<String> kindOf, int nodes, Optional<Path> directory)
+            throws Exception {
         var contenders = new Contenders(folder(directory));
         try {
             for (var name : names) {
                 var folder = Files.createDirectory(contenders.folder.resolve("cluster-" + contenders.started.size()));
-                contenders.started.put(name, start(name, folder, nodes));
+                contenders.started.put(name, start(kindOf.apply(name), folder, nodes));
             }
             return contenders;
         } catch (Exception e) {

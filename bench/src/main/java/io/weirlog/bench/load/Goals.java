@@ -26,7 +26,7 @@ final class Goals {
         }
 
         private String format(double value) {
-            return String.format(Locale.ROOT, isRatio ? "×%.2f" : "%.1f", value);
+            return String.format(Locale.ROOT, isRatio ? "×%.3f" : "%.1f", value);
         }
     }
 

@@ -22,17 +22,18 @@ import picocli.CommandLine.Option;
         description = "Measure throughput with auth.mode=on beside off, with 10,000 rules in both.")
 public final class Rights implements Callable<Integer> {
     private static final int BATCH_BYTES = 256 * 1024;
-    /// Not enough for two records.
     private static final int SMALLEST_BATCH_BYTES = 256;
+    /// Two of them do not fit into the smallest batch.
+    private static final int SINGLE_RECORD_BYTES = 100;
 
     private static final int WARM_UP_ROUNDS = 5;
     private static final double LEAST = 0.97;
     private static final String PRODUCE = "produce";
     private static final String CONSUME = "consume";
-    private static final String PRODUCE_EACH = "produce, a request for each record";
+    private static final String PRODUCE_EACH = "produce, a request for each record of 100 B";
     private static final String RATE = ", records/s";
 
-    @Option(names = "--rounds", defaultValue = "61", description = "Default ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", defaultValue = "81", description = "Default ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--nodes", defaultValue = "1", description = "Nodes, and replicas of each partition; default 1.")
@@ -84,6 +85,7 @@ public final class Rights implements Callable<Integer> {
         new Goals()
                 .atLeast(LEAST, PRODUCE + RATE, Contenders.AUTH_ON)
                 .atLeast(LEAST, CONSUME + RATE, Contenders.AUTH_ON)
+                .atLeast(LEAST, PRODUCE_EACH + RATE, Contenders.AUTH_ON)
                 .print(figures, System.out);
         return CommandLine.ExitCode.OK;
     }
@@ -95,7 +97,7 @@ public final class Rights implements Callable<Integer> {
         add(figures, PRODUCE, name, workload.produce(full, records));
         add(figures, CONSUME, name, workload.consume(records));
         var single = new Writing("all", Compression.NONE, Duration.ZERO, SMALLEST_BATCH_BYTES, true);
-        add(figures, PRODUCE_EACH, name, workload.produce(single, singleRecords));
+        add(figures, PRODUCE_EACH, name, new Workload(contender, topic, SINGLE_RECORD_BYTES).produce(single, singleRecords));
         contender.deleteTopic(topic);
         Folders.awaitGone(contender.nodes().folder(), topic);
     }

@@ -1,15 +1,14 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
-/// The same load on one node, spread over few partitions and over many, in turns.
+/// The same load spread over few partitions and over many, in turns. Each size has a node of its own, so that
+/// each pays for the upkeep of its own partitions only.
 final class SizeCost {
     private static final List<Integer> PARTITIONS = List.of(1, 100, 5_000);
     private static final int RECORD_BYTES = 1024;
@@ -24,23 +23,23 @@ final class SizeCost {
 
     static void print(int rounds, Duration warmUp, PrintStream out) throws Exception {
         var names = PARTITIONS.stream().map(SizeCost::name).toList();
-        var figures = new Figures(names, names.getFirst());
-        var folder = Contenders.folder(Optional.empty());
-        try (var contender = Contenders.start(Contenders.PAGE_CACHE, folder, 1)) {
-            new Cases(figures, 1, 1, "all", Compression.NONE, true).warmUp(contender, warmUp, false);
-            for (var partitions : PARTITIONS) {
-                contender.createTopic(name(partitions), partitions, 1);
+        var figures = Figures.comparedByRounds(names, names.getFirst());
+        try (var contenders = Contenders.startAlike(names, Contenders.PAGE_CACHE)) {
+            contenders.each("warm-up", (name, contender) -> {
+                new Cases(figures, 1, 1, "all", Compression.NONE, true).warmUp(contender, warmUp, false);
+                var partitions = PARTITIONS.get(names.indexOf(name));
+                contender.createTopic(name, partitions, 1);
+                measure(contender, partitions, new Figures(names, "")); // Opens the files.
+            });
+            for (var round = 1; round <= rounds; round++) {
+                contenders.eachInRound(
+                        round,
+                        rounds,
+                        (name, contender) -> measure(contender, PARTITIONS.get(names.indexOf(name)), figures));
             }
-            // The first round opens the files, and does not count.
-            for (var round = 0; round <= rounds; round++) {
-                for (var partitions : PARTITIONS) {
-                    measure(contender, partitions, round == 0 ? new Figures(names, "") : figures);
-                }
-            }
-        } finally {
-            Folders.delete(folder);
         }
-        out.printf("%n## What size costs%n%nMedians (lowest–highest), ×: of one partition's.%n%n");
+        out.printf("%n## What size costs%n%n");
+        out.printf("Medians (lowest–highest), ×: of one partition's in the same round (95 %% confidence).%n%n");
         figures.print(out);
         out.println();
         new Goals().atMost(DEARER_MAX, CPU, names.getLast()).print(figures, out);
