@@ -50,7 +50,8 @@ public final class Figures {
             for (var contender : contenders) {
                 line.append(" | ").append(cell(byContender, contender));
                 if (!contender.equals(peer)) {
-                    ratio(row, contender).ifPresent(ratio -> line.append(", ").append(told(ratio, byContender, contender)));
+                    ratio(row, contender)
+                            .ifPresent(ratio -> line.append(", ").append(told(ratio, byContender, contender)));
                 }
             }
             out.println(line.append(" |"));
@@ -59,7 +60,9 @@ public final class Figures {
 
     private String told(double ratio, Map<String, List<Double>> byContender, String contender) {
         return byRounds
-                ? RoundRatios.of(byContender.getOrDefault(contender, List.of()), byContender.getOrDefault(peer, List.of()))
+                ? RoundRatios.of(
+                                byContender.getOrDefault(contender, List.of()),
+                                byContender.getOrDefault(peer, List.of()))
                         .toString()
                 : String.format(Locale.ROOT, "×%.2f", ratio);
     }

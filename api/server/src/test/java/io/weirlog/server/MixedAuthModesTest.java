@@ -224,7 +224,8 @@ class MixedAuthModesTest {
             assertNotAllowed(() -> appended("bob", ON, first));
             assertNotAllowed(() -> appended("bob", ON, second));
             assertFalse(appended("ann", ON, second).getRepeated());
-            assertFalse(appended("bob", OBSERVE, append(partition, "meter-2", 0)).getRepeated());
+            assertFalse(
+                    appended("bob", OBSERVE, append(partition, "meter-2", 0)).getRepeated());
         }
     }
 

@@ -48,8 +48,8 @@ final class Contenders implements AutoCloseable {
         return start(names, _ -> kind, 1, Optional.empty());
     }
 
-    private static Contenders start(List<String> names, UnaryOperator<String> kindOf, int nodes, Optional<Path> directory)
-            throws Exception {
+    private static Contenders start(
+            List<String> names, UnaryOperator<String> kindOf, int nodes, Optional<Path> directory) throws Exception {
         var contenders = new Contenders(folder(directory));
         try {
             for (var name : names) {

@@ -97,7 +97,11 @@ public final class Rights implements Callable<Integer> {
         add(figures, PRODUCE, name, workload.produce(full, records));
         add(figures, CONSUME, name, workload.consume(records));
         var single = new Writing("all", Compression.NONE, Duration.ZERO, SMALLEST_BATCH_BYTES, true);
-        add(figures, PRODUCE_EACH, name, new Workload(contender, topic, SINGLE_RECORD_BYTES).produce(single, singleRecords));
+        add(
+                figures,
+                PRODUCE_EACH,
+                name,
+                new Workload(contender, topic, SINGLE_RECORD_BYTES).produce(single, singleRecords));
         contender.deleteTopic(topic);
         Folders.awaitGone(contender.nodes().folder(), topic);
     }

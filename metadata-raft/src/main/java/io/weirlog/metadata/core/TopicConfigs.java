@@ -171,7 +171,11 @@ public final class TopicConfigs {
                     "0",
                     "The most that is subtracted at random from segment.ms, so that segments do not all end at the"
                             + " same time."),
-            new ConfigKey(SEGMENT_MS, new Whole(1, FOREVER), String.valueOf(TopicDefaults.SEGMENT_MS), "The age at which a new segment is begun."),
+            new ConfigKey(
+                    SEGMENT_MS,
+                    new Whole(1, FOREVER),
+                    String.valueOf(TopicDefaults.SEGMENT_MS),
+                    "The age at which a new segment is begun."),
             new ConfigKey(
                     UNCLEAN_LEADER_ELECTION_ENABLE,
                     new Flag(),
