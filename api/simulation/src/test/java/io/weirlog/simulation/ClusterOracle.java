@@ -5,6 +5,8 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.log.ProducerTable;
+import io.weirlog.log.TransactionMarker;
 import io.weirlog.replication.AppendRefusal;
 import io.weirlog.replication.PartitionView;
 import io.weirlog.server.consume.ReadPort;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -56,6 +59,7 @@ final class ClusterOracle {
         final TreeMap<Long, Long> acknowledged = new TreeMap<>();
         /// Values whose writers were told that they are not in the log, and never will be.
         final Set<Long> notAppended = new HashSet<>();
+        final AcknowledgedMarkers markers = new AcknowledgedMarkers();
         /// Of the last unclean election: what older leaders say does not count any more.
         int uncleanEpoch = -1;
         boolean uncleanTakenOver = true;
@@ -104,6 +108,13 @@ final class ClusterOracle {
     /// Whether a partition may have lost the ends of transactions, or what it knew of its producers.
     boolean isForgetful(TopicPartition id) {
         return hadUncleanElection(id);
+    }
+
+    /// Whether an unclean election has lost the marker that ended this producer's open transaction.
+    boolean hasLostMarker(TopicPartition id, ProducerTable.Entry producer) {
+        var truth = truth(id);
+        var uncleanEpoch = hadUncleanElection(id) ? OptionalInt.of(truth.uncleanEpoch) : OptionalInt.empty();
+        return truth.markers.isLost(producer.producerId(), producer.coordinatorEpoch(), uncleanEpoch);
     }
 
     /// The latest epoch that a leader has begun.
@@ -454,6 +465,19 @@ final class ClusterOracle {
                     offset);
             truth.acknowledged.put(value, offset);
         }
+    }
+
+    /// A leader has given its final answer to a marker. It may have lost its role in the same event.
+    void markerAcknowledged(SimLife life, TopicPartition id, TransactionMarker marker) {
+        var truth = truth(id);
+        var epoch = life.view(id).orElse(null) instanceof PartitionView.Leading leading
+                ? leading.epoch().value()
+                : truth.leaders.entrySet().stream()
+                        .filter(leader -> leader.getValue().equals(life.toString()))
+                        .mapToInt(Map.Entry::getKey)
+                        .max()
+                        .orElse(0);
+        truth.markers.add(marker.producerId(), marker.coordinatorEpoch(), epoch);
     }
 
     void notAppended(TopicPartition id, SimProducers.Batch batch) {

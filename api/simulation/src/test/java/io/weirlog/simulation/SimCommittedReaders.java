@@ -43,7 +43,7 @@ final class SimCommittedReaders {
                 ? Optional.empty()
                 : readers.stream()
                         .filter(reader -> !cluster.isLeftWithoutReplicas(reader.id)
-                                && reader.position < cluster.oracle.committedEnd(reader.id))
+                                && reader.position < cluster.transactions.readableEnd(reader.id))
                         .map(reader -> "the reader of committed records of p" + reader.id.partition() + " is at "
                                 + reader.position)
                         .findFirst();

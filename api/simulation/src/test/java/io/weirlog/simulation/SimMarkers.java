@@ -92,7 +92,7 @@ final class SimMarkers {
                         var _ = take(life, sent).thenAccept(outcome -> {
                             world.count("marker: " + outcome.getClass().getSimpleName());
                             if (life.isAlive()) {
-                                noteAnswer(sent, outcome);
+                                noteAnswer(life, sent, outcome);
                             }
                             if (life.isAlive() && !answerIsLost) {
                                 world.after(cluster.network.delay(), () -> from.here(() -> answer.accept(outcome)));
@@ -102,11 +102,25 @@ final class SimMarkers {
         });
     }
 
-    private void noteAnswer(Sent sent, MarkerOutcome outcome) {
+    private void noteAnswer(SimLife life, Sent sent, MarkerOutcome outcome) {
         if (outcome instanceof MarkerOutcome.AlreadyWritten && isForGroups(sent)) {
             var marker = sent.marker();
             groupsEnds.add(new GroupsEnd(sent.partition(), marker.producerId(), marker.coordinatorEpoch()));
         }
+        if (isFinal(outcome) && !isForGroups(sent)) {
+            cluster.oracle.markerAcknowledged(life, sent.partition(), sent.marker());
+        }
+    }
+
+    /// Not the product's own judgement, which a known bug replaces.
+    private static boolean isFinal(MarkerOutcome outcome) {
+        return switch (outcome) {
+            case MarkerOutcome.Written _,
+                    MarkerOutcome.AlreadyWritten _,
+                    MarkerOutcome.Late _,
+                    MarkerOutcome.CoordinatorFenced _ -> true;
+            case MarkerOutcome.NotLeader _, MarkerOutcome.Unknown _, MarkerOutcome.Failed _ -> false;
+        };
     }
 
     private boolean isForGroups(Sent sent) {

@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.ProducerTable;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.PartitionView;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Clients of the brokers' transactions, the ways between them and their coordinators, and what is known of each
 /// transaction: its end is what its first marker says.
@@ -149,17 +151,38 @@ final class SimTransactions {
     }
 
     private Optional<String> hanging(TopicPartition id) {
-        return cluster.isLeftWithoutReplicas(id)
-                ? Optional.empty()
-                : cluster.latestPartition(id)
-                        .leader()
-                        .flatMap(leader -> cluster.node(leader.value()).life())
-                        .flatMap(life -> life.view(id))
-                        .filter(view -> view instanceof PartitionView.Leading leading
-                                && leading.log()
-                                        .lastStableOffset(leading.highWatermark())
-                                        .isBefore(leading.highWatermark()))
-                        .map(view -> "a transaction hangs in " + view);
+        return heldBack(id).flatMap(view -> openProducers(view)
+                .filter(producer -> !cluster.oracle.hasLostMarker(id, producer))
+                .findFirst()
+                .map(producer -> "a transaction hangs in p" + id.partition() + ": " + producer));
+    }
+
+    /// How far readers of committed records must get: to the end, or to a transaction whose marker is lost.
+    long readableEnd(TopicPartition id) {
+        return heldBack(id).stream()
+                .flatMap(SimTransactions::openProducers)
+                .filter(producer -> cluster.oracle.hasLostMarker(id, producer))
+                .mapToLong(producer -> producer.transactionStart().orElseThrow())
+                .min()
+                .orElseGet(() -> cluster.oracle.committedEnd(id));
+    }
+
+    /// The leader's view, if an open transaction holds back readers of committed records.
+    private Optional<PartitionView.Leading> heldBack(TopicPartition id) {
+        var view = cluster.latestPartition(id)
+                .leader()
+                .flatMap(leader -> cluster.node(leader.value()).life())
+                .flatMap(life -> life.view(id));
+        if (cluster.isLeftWithoutReplicas(id) || !(view.orElse(null) instanceof PartitionView.Leading leading)) {
+            return Optional.empty();
+        }
+        var end = leading.highWatermark();
+        return leading.log().lastStableOffset(end).isBefore(end) ? Optional.of(leading) : Optional.empty();
+    }
+
+    private static Stream<ProducerTable.Entry> openProducers(PartitionView.Leading view) {
+        return view.log().producers().stream()
+                .filter(producer -> producer.transactionStart().isPresent());
     }
 
     /// Then nobody can end transactions any more.
