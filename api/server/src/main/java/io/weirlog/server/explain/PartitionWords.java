@@ -155,7 +155,9 @@ public final class PartitionWords {
                         + id.map(name -> "transactional id '" + name + "' (producer " + held.producerId() + ")")
                                 .orElse("producer " + held.producerId())
                         + " is open since there",
-                "It ends by itself after its timeout. If its producer is gone, abort it.",
+                "It ends by itself after its timeout. If its producer is gone, abort it. If it stays open after an"
+                        + " unclean election, its marker is lost: send a record to this partition under the same"
+                        + " transactional id, and abort that transaction.",
                 id.map(name -> List.of(
                                 Commands.weirlog("explain transaction", name),
                                 Commands.weirlog("transaction abort", name)))

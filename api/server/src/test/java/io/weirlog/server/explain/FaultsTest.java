@@ -210,6 +210,7 @@ class FaultsTest {
                 FindingKind.FINDING_KIND_READERS_HELD_BACK);
         assertSays("offset 99 of orders-0", told.what());
         assertSays("'billing run'", told.cause());
+        assertSays("after an unclean election, its marker is lost", told.remedy());
         assertEquals("weirlog transaction abort 'billing run'", told.commands().getLast());
     }
 
