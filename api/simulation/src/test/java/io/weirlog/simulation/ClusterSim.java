@@ -265,9 +265,14 @@ public final class ClusterSim {
                 .filter(node -> plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
                 .map(SimNode::id)
                 .toList();
+        var underWay = metadata.underWay();
+        var position = metadata.length();
         missing.forEach(node -> node.stayAway(true));
         nodes.forEach(fault == SimPlan.LastFault.KILL ? SimNode::kill : SimNode::crash);
         runFor(10_000_000);
+        lateElections(underWay, position)
+                .forEach(image -> inSync.computeIfPresent(
+                        new TopicPartition(TOPIC, image.partition()), (_, members) -> stillComplete(members, image)));
         var lost = missing.stream().map(SimNode::id).toList();
         // What only the page cache had is there as long as the machine goes on.
         if (fault == SimPlan.LastFault.KILL || plan.durability() == Durability.FSYNC) {
@@ -290,6 +295,34 @@ public final class ClusterSim {
             node.start();
         });
         runFor(2_000_000);
+    }
+
+    /// A command that puts a broker into service may reach the log after the broker's death, and elect it. No
+    /// controller can tell then that it has acknowledged nothing alone (R2).
+    ///
+    /// @param underWay when the brokers died: a command that was proposed later is no excuse
+    /// @param from the first position of the log after that
+    private List<PartitionImage> lateElections(List<MetadataCommand> underWay, int from) {
+        var elected = new ArrayList<PartitionImage>();
+        for (var position = from; position < metadata.length(); position++) {
+            if (metadata.commandOf(position) instanceof MetadataCommand.UnfenceBroker late && underWay.contains(late)) {
+                for (var event : metadata.eventsOf(position)) {
+                    if (event instanceof MetadataEvent.PartitionChanged change
+                            && change.topicId().equals(TOPIC)
+                            && change.partition().leader().equals(Optional.of(late.brokerId()))) {
+                        elected.add(change.partition());
+                    }
+                }
+            }
+        }
+        return elected;
+    }
+
+    private static List<BrokerId> stillComplete(List<BrokerId> members, PartitionImage image) {
+        return members.stream()
+                .filter(member -> image.inSyncReplicas().contains(member)
+                        || image.eligibleLeaderReplicas().contains(member))
+                .toList();
     }
 
     private void runFor(long micros) {

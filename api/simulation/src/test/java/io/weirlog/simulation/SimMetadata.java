@@ -20,13 +20,15 @@ final class SimMetadata {
     private final Random random;
     private final List<MetadataState> history = new ArrayList<>(List.of(MetadataState.EMPTY));
     private final List<List<MetadataEvent>> events = new ArrayList<>(List.of(List.of()));
+    /// The command of each position but the first.
+    private final List<MetadataCommand> commands = new ArrayList<>();
+    private final List<MetadataCommand> underWay = new ArrayList<>();
     private final SimSwitches switches;
     private final BiConsumer<MetadataState, List<MetadataEvent>> committed;
     private boolean lossy;
     private long awayUntilMicros;
     private long requests;
     private long proposals;
-    private int underWay;
     private long second;
     private int proposalsInSecond;
     private int proposalsInSecondMax;
@@ -63,6 +65,10 @@ final class SimMetadata {
     /// What led to a position from the one before.
     List<MetadataEvent> eventsOf(int position) {
         return events.get(position);
+    }
+
+    MetadataCommand commandOf(int position) {
+        return commands.get(position - 1);
     }
 
     int length() {
@@ -120,20 +126,21 @@ final class SimMetadata {
             }
             case 1 -> {
                 world.count("proposal committed, answer lost");
-                applyIn(there, () -> apply(command));
+                applyIn(command, there, () -> apply(command));
                 world.after(late, () -> answer.accept(new Outcome.Failed(false)));
             }
             case 2 -> {
                 world.count("proposal committed after it was given up");
                 world.after(late, () -> answer.accept(new Outcome.Failed(false)));
-                applyIn(late + random.nextInt(random.nextInt(3) == 0 ? 5_000_000 : 300_000), () -> apply(command));
+                var later = late + random.nextInt(random.nextInt(3) == 0 ? 5_000_000 : 300_000);
+                applyIn(command, later, () -> apply(command));
             }
             case 3 -> {
                 world.count("proposal committed twice");
-                applyIn(there, () -> answered(command, back, answer));
-                applyIn(there + random.nextInt(300_000), () -> apply(command));
+                applyIn(command, there, () -> answered(command, back, answer));
+                applyIn(command, there + random.nextInt(300_000), () -> apply(command));
             }
-            default -> applyIn(there, () -> answered(command, back, answer));
+            default -> applyIn(command, there, () -> answered(command, back, answer));
         }
     }
 
@@ -148,17 +155,22 @@ final class SimMetadata {
     }
 
     /// Puts a command into the log some time later, whether or not somebody still waits for that.
-    private void applyIn(long micros, Runnable application) {
-        underWay++;
+    private void applyIn(MetadataCommand command, long micros, Runnable application) {
+        underWay.add(command);
         world.after(micros, () -> {
-            underWay--;
+            underWay.remove(command);
             application.run();
         });
     }
 
     /// Whether all that was proposed is in the log, or lost.
     boolean isSettled() {
-        return underWay == 0;
+        return underWay.isEmpty();
+    }
+
+    /// The commands that were proposed and will reach the log later.
+    List<MetadataCommand> underWay() {
+        return List.copyOf(underWay);
     }
 
     private MetadataReply apply(MetadataCommand command) {
@@ -173,6 +185,7 @@ final class SimMetadata {
         world.say(() -> "metadata " + applied.state().index() + ": " + command + " -> " + applied.reply()
                 + (decided.isEmpty() ? "" : ", " + decided));
         history.add(state);
+        commands.add(command);
         events.add(List.copyOf(decided));
         world.note("metadata", state.index(), decided.size(), 0);
         committed.accept(state, decided);
