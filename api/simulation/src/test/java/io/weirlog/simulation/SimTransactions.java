@@ -151,10 +151,11 @@ final class SimTransactions {
     }
 
     private Optional<String> hanging(TopicPartition id) {
-        return heldBack(id).flatMap(view -> openProducers(view)
-                .filter(producer -> !cluster.oracle.hasLostMarker(id, producer))
-                .findFirst()
-                .map(producer -> "a transaction hangs in p" + id.partition() + ": " + producer));
+        return heldBack(id)
+                .flatMap(view -> openProducers(view)
+                        .filter(producer -> !cluster.oracle.hasLostMarker(id, producer))
+                        .findFirst()
+                        .map(producer -> "a transaction hangs in p" + id.partition() + ": " + producer));
     }
 
     /// How far readers of committed records must get: to the end, or to a transaction whose marker is lost.
