@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Measures what it costs that a cluster asks who may do what. Two that differ in `auth.mode` alone are up at the same
-/// time and take turns.
+/// time and take turns. They are started several times: two JVMs compile the same code differently, and that changes
+/// their rates by more than the rights do.
 @Command(
         name = "bench/rights",
         mixinStandardHelpOptions = true,
@@ -33,7 +34,10 @@ public final class Rights implements Callable<Integer> {
     private static final String PRODUCE_EACH = "produce, a request for each record of 100 B";
     private static final String RATE = ", records/s";
 
-    @Option(names = "--rounds", defaultValue = "81", description = "Default ${DEFAULT-VALUE}.")
+    @Option(names = "--starts", defaultValue = "6", description = "Of both clusters; default ${DEFAULT-VALUE}.")
+    private int starts;
+
+    @Option(names = "--rounds", defaultValue = "12", description = "After each start; default ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--nodes", defaultValue = "1", description = "Nodes, and replicas of each partition; default 1.")
@@ -65,6 +69,24 @@ public final class Rights implements Callable<Integer> {
     public Integer call() throws Exception {
         var names = List.of(Contenders.AUTH_OFF, Contenders.AUTH_ON);
         var figures = Figures.comparedByRounds(names, Contenders.AUTH_OFF);
+        for (var start = 1; start <= starts; start++) {
+            startAndMeasure(names, figures);
+        }
+        System.out.printf(
+                "%d B, %d nodes, %d partitions, page-cache; medians of %d rounds (lowest–highest); ×: of"
+                        + " auth.mode=off in the same round, median (95 %% confidence)%n%n",
+                recordBytes, nodes, partitions, starts * rounds);
+        figures.print(System.out);
+        System.out.println();
+        new Goals()
+                .atLeast(LEAST, PRODUCE + RATE, Contenders.AUTH_ON)
+                .atLeast(LEAST, CONSUME + RATE, Contenders.AUTH_ON)
+                .atLeast(LEAST, PRODUCE_EACH + RATE, Contenders.AUTH_ON)
+                .print(figures, System.out);
+        return CommandLine.ExitCode.OK;
+    }
+
+    private void startAndMeasure(List<String> names, Figures figures) throws Exception {
         try (var contenders = Contenders.start(names, nodes, directory)) {
             for (var warmUp = 1; warmUp <= WARM_UP_ROUNDS; warmUp++) {
                 var topic = "rights-warm-up-" + warmUp;
@@ -76,18 +98,6 @@ public final class Rights implements Callable<Integer> {
                 contenders.eachInRound(round, rounds, (name, contender) -> measure(name, contender, topic, figures));
             }
         }
-        System.out.printf(
-                "%d B, %d nodes, %d partitions, page-cache; medians of %d rounds (lowest–highest); ×: of"
-                        + " auth.mode=off in the same round, median (95 %% confidence)%n%n",
-                recordBytes, nodes, partitions, rounds);
-        figures.print(System.out);
-        System.out.println();
-        new Goals()
-                .atLeast(LEAST, PRODUCE + RATE, Contenders.AUTH_ON)
-                .atLeast(LEAST, CONSUME + RATE, Contenders.AUTH_ON)
-                .atLeast(LEAST, PRODUCE_EACH + RATE, Contenders.AUTH_ON)
-                .print(figures, System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private void measure(String name, Contender contender, String topic, Figures figures) throws Exception {
