@@ -165,6 +165,7 @@ record RetryPolicy(long firstDelayMillis, long delayMillisMax) {
                     ERROR_REASON_INVALID_TRANSACTIONAL_ID,
                     ERROR_REASON_TRANSACTION_ABORTED,
                     ERROR_REASON_TRANSACTION_ENDED,
+                    ERROR_REASON_TRANSACTION_IN_PROGRESS,
                     ERROR_REASON_REQUEST_ID_REUSED,
                     ERROR_REASON_UNKNOWN_USER,
                     ERROR_REASON_USER_EXISTS,

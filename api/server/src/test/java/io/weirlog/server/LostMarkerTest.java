@@ -2,25 +2,34 @@ package io.weirlog.server;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.transaction.ForgottenIds;
+import io.weirlog.server.transaction.core.Producer;
+import io.weirlog.server.transaction.core.TransactionRequest;
+import io.weirlog.server.transaction.core.TransactionalId;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.EndTransactionRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListTransactionsRequest;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.TopicRecords;
-import io.weirlog.v1.TransactionState;
+import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionSummary;
 import io.weirlog.v1.WriteRequest;
 import io.weirlog.wire.Problems;
@@ -43,11 +52,14 @@ class LostMarkerTest {
     private static final int FOLLOWER = 3;
 
     private TestCluster cluster;
+    private TestNode coordinator;
+    /// Gives the test what Kafka's port has of the coordinator's broker.
+    private LinePort port;
 
     @BeforeEach
-    void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 3, 1);
-        cluster.start(COORDINATOR);
+    void start(@TempDir Path folder) throws NodeStartException {
+        cluster = new TestCluster(folder, 3, 1).with(COORDINATOR, ConfigKeys.KAFKA_PORT, "0");
+        startCoordinator();
         init("billing"); // Creates `__transactions` while there is no other broker.
         cluster.start(LEADER, FOLLOWER);
         var _ = node().admin()
@@ -57,15 +69,22 @@ class LostMarkerTest {
                         .putConfigs("min.insync.replicas", "1")
                         .putConfigs("unclean.leader.election.enable", "true")
                         .build());
+        assertTrue(node().append(TOPIC, 0, "before").getFirst().hasAppended());
     }
 
     @AfterEach
     void stop() {
         cluster.close();
+        coordinator.close();
+    }
+
+    private void startCoordinator() throws NodeStartException {
+        port = new LinePort();
+        coordinator = TestNode.start(cluster.config(COORDINATOR), List.of(port));
     }
 
     private TestNode node() {
-        return cluster.node(COORDINATOR);
+        return coordinator;
     }
 
     private void init(String id) {
@@ -91,11 +110,15 @@ class LostMarkerTest {
                 .getTransactionsList();
     }
 
-    private void awaitAll(TransactionState state) {
-        await(() -> ids().stream().allMatch(id -> id.getState() == state));
+    private TransactionSummary billing() {
+        return ids().getLast();
     }
 
-    private AppendResult append(TransactionSummary id) {
+    private void awaitMarkers() {
+        await(() -> ids().stream().noneMatch(TransactionSummary::hasBeginTime));
+    }
+
+    private AppendResult append(TransactionSummary id, String value) {
         return node().producer()
                 .append(AppendRequest.newBuilder()
                         .setTopic(TOPIC)
@@ -104,7 +127,7 @@ class LostMarkerTest {
                         .setProducer(ProducerSequence.newBuilder()
                                 .setProducerId(id.getProducerId())
                                 .setProducerEpoch(id.getProducerEpoch()))
-                        .setRecords(TestNode.records("aborted"))
+                        .setRecords(TestNode.records(value))
                         .build())
                 .getResults(0);
     }
@@ -114,6 +137,28 @@ class LostMarkerTest {
                 .abortTransaction(AbortTransactionRequest.newBuilder()
                         .setTransactionalId(id.getTransactionalId())
                         .build());
+    }
+
+    private void commit(TransactionSummary id) {
+        var _ = node().transactions()
+                .endTransaction(EndTransactionRequest.newBuilder()
+                        .setTransactionalId(id.getTransactionalId())
+                        .setProducerId(id.getProducerId())
+                        .setProducerEpoch(id.getProducerEpoch())
+                        .setOutcome(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT)
+                        .build());
+        awaitMarkers();
+    }
+
+    private static AbortTransactionRequest.Builder inPartition(TransactionSummary id) {
+        return AbortTransactionRequest.newBuilder()
+                .setTopic(TOPIC)
+                .setPartition(0)
+                .setProducerId(id.getProducerId());
+    }
+
+    private static void abortAt(TestNode node, AbortTransactionRequest.Builder request) {
+        var _ = node.transactions().abortTransaction(request.build());
     }
 
     private List<String> committed() {
@@ -128,20 +173,17 @@ class LostMarkerTest {
                 .toList();
     }
 
-    private static ErrorReason reason(Executable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
-                .getReason();
+    private static Problem assertRefused(ErrorReason reason, Executable call) {
+        var problem = Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call));
+        assertEquals(reason, problem.getReason(), problem.getMessage());
+        return problem;
     }
 
-    /// Of a producer's id, and of one that belongs to `Write`.
-    private void loseMarkers() {
-        write("before");
-        await(() -> ids().stream().anyMatch(id -> id.getState() == TransactionState.TRANSACTION_STATE_COMMITTED));
-        assertEquals(2, ids().size());
-        ids().forEach(id -> assertTrue(append(id).hasAppended()));
+    /// @param ends the open transactions, while the follower is away
+    private void loseMarkers(Runnable ends) {
         cluster.stop(FOLLOWER);
-        ids().forEach(this::abort);
-        awaitAll(TransactionState.TRANSACTION_STATE_ABORTED);
+        ends.run();
+        awaitMarkers();
         cluster.stop(LEADER);
         cluster.start(FOLLOWER);
         await(() -> committed().contains("before"));
@@ -149,20 +191,83 @@ class LostMarkerTest {
     }
 
     @Test
-    void anotherAbortInThePartitionEndsTheTransaction() {
-        loseMarkers();
+    void theTransactionsEndAndTheirProducersContinue() {
+        write("written");
+        awaitMarkers();
+        var lost = ids(); // One of them belongs to `Write`.
+        assertEquals(2, lost.size());
+        lost.forEach(id -> assertTrue(append(id, "lost").hasAppended()));
+        loseMarkers(() -> lost.forEach(this::abort));
+
+        abortAt(node(), inPartition(lost.getFirst()));
+        assertEquals(List.of("before", "written"), committed());
+        abortAt(cluster.node(FOLLOWER), inPartition(lost.getLast()));
+        assertEquals(List.of("before", "written", "after"), committed());
+        assertRefused(
+                ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, () -> abortAt(node(), inPartition(lost.getLast())));
+
+        var next = billing();
+        assertEquals(lost.getLast().getProducerEpoch() + 1, next.getProducerEpoch(), "it is not fenced");
+        assertTrue(append(next, "next").hasAppended());
+        var live = assertRefused(
+                ErrorReason.ERROR_REASON_TRANSACTION_IN_PROGRESS,
+                () -> abortAt(cluster.node(FOLLOWER), inPartition(next)));
+        assertTrue(live.getMessage().contains("'billing'"), live.getMessage());
+        commit(next);
+        assertEquals(List.of("before", "written", "after", "next"), committed());
+
+        assertRefused(
+                ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                () -> abortAt(node(), inPartition(next).clearPartition()));
+        assertRefused(
+                ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                () -> abortAt(node(), inPartition(next).setPartition(-1)));
+        assertRefused(
+                ErrorReason.ERROR_REASON_UNKNOWN_PARTITION,
+                () -> abortAt(node(), inPartition(next).setPartition(1)));
+    }
+
+    @Test
+    void aForgottenIdIsNoObstacleButASilentCoordinatorIs() throws NodeStartException {
+        var lost = billing();
+        assertTrue(append(lost, "lost").hasAppended());
+        loseMarkers(() -> commit(lost));
+        ForgottenIds.forget(port.broker.join(), "billing");
+
+        coordinator.close();
+        assertRefused(
+                ErrorReason.ERROR_REASON_TRANSACTION_UNCONFIRMED,
+                () -> abortAt(cluster.node(FOLLOWER), inPartition(lost)));
+        startCoordinator();
+        await(() -> node().transactions()
+                .listTransactions(ListTransactionsRequest.getDefaultInstance())
+                .getProblemsList()
+                .isEmpty());
+        init("billing");
+        assertNotEquals(lost.getProducerId(), billing().getProducerId());
         assertEquals(List.of("before"), committed());
-        for (var id : ids()) {
-            assertEquals(ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, reason(() -> abort(id)));
-        }
+
+        abortAt(node(), inPartition(lost));
+        assertEquals(List.of("before", "after"), committed());
+    }
+
+    @Test
+    void aProducerThatKeepsItsEpochIsFenced() {
+        var lost = billing();
+        assertTrue(append(lost, "lost").hasAppended());
+        var producer = new Producer(lost.getProducerId(), (short) lost.getProducerEpoch());
+        var end = new TransactionRequest.End(new TransactionalId("billing"), producer, Outcome.COMMIT, false, 0);
+        var transactions = port.broker.join().entries().transactions();
+        loseMarkers(() -> transactions.ask("billing", end).join());
+        assertEquals(lost.getProducerEpoch(), billing().getProducerEpoch());
+
+        abortAt(cluster.node(FOLLOWER), inPartition(lost));
+        assertEquals(lost.getProducerEpoch() + 1, billing().getProducerEpoch());
+        assertRefused(ErrorReason.ERROR_REASON_PRODUCER_FENCED, () -> append(lost, "fenced"));
 
         init("billing");
-        for (var id : ids()) {
-            assertEquals(ErrorReason.ERROR_REASON_BATCH_REFUSED, reason(() -> append(id)));
-            abort(id);
-        }
-
-        awaitAll(TransactionState.TRANSACTION_STATE_ABORTED);
-        assertEquals(List.of("before", "after"), committed());
+        assertTrue(append(billing(), "next").hasAppended());
+        commit(billing());
+        assertEquals(List.of("before", "after", "next"), committed());
     }
 }

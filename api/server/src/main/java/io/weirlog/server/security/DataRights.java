@@ -224,9 +224,15 @@ final class DataRights {
                         request -> List.of(Need.transactionalId(DESCRIBE, request.getTransactionalId()))),
                 Rpc.changing(
                         TransactionServiceGrpc.getAbortTransactionMethod(),
-                        OWN + ", or ALTER cluster",
-                        request -> List.of(new Need.Either(
-                                Need.transactionalId(WRITE, request.getTransactionalId()), Need.cluster(ALTER)))));
+                        OWN + ", or ALTER cluster; by producer id, only the latter",
+                        request -> List.of(abort(request.getTransactionalId()))));
+    }
+
+    /// A request that names both a transactional id and a producer id is invalid.
+    private static Need abort(String transactionalId) {
+        return transactionalId.isEmpty()
+                ? Need.cluster(ALTER)
+                : new Need.Either(Need.transactionalId(WRITE, transactionalId), Need.cluster(ALTER));
     }
 
     private static List<Need> write(WriteRequest request, MetadataImage image) {

@@ -7,7 +7,11 @@ import io.weirlog.internal.v1.CommitWriteRequest;
 import io.weirlog.internal.v1.CommitWriteResponse;
 import io.weirlog.internal.v1.ConfirmTransactionRequest;
 import io.weirlog.internal.v1.ConfirmTransactionResponse;
+import io.weirlog.internal.v1.FindOpenTransactionRequest;
+import io.weirlog.internal.v1.FindOpenTransactionResponse;
 import io.weirlog.internal.v1.MarkerResult;
+import io.weirlog.internal.v1.ReleaseProducerRequest;
+import io.weirlog.internal.v1.ReleaseProducerResponse;
 import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
 import io.weirlog.internal.v1.WriteMarkersRequest;
 import io.weirlog.internal.v1.WriteMarkersResponse;
@@ -28,14 +32,17 @@ public final class CoordinatorApi extends TransactionTranslation {
     private final CoordinatorCalls<TransactionRequest, TransactionReply> calls;
     private final TransactionListing listing;
     private final LocalMarkers markers;
+    private final LostMarkerCalls lostMarkers;
 
     CoordinatorApi(
             CoordinatorCalls<TransactionRequest, TransactionReply> calls,
             TransactionListing listing,
-            LocalMarkers markers) {
+            LocalMarkers markers,
+            LostMarkerCalls lostMarkers) {
         this.calls = calls;
         this.listing = listing;
         this.markers = markers;
+        this.lostMarkers = lostMarkers;
     }
 
     @Override
@@ -80,6 +87,17 @@ public final class CoordinatorApi extends TransactionTranslation {
             }
             var waitMillis = Math.clamp(request.getWaitMillisMax(), 0, RelayedMarkers.WAIT_MILLIS_MAX);
             tell(markers.write(read.get(), waitMillis).thenApply(CoordinatorApi::response), response);
+        }
+
+        @Override
+        public void findOpenTransaction(
+                FindOpenTransactionRequest request, StreamObserver<FindOpenTransactionResponse> response) {
+            tell(lostMarkers.findHere(request), response);
+        }
+
+        @Override
+        public void releaseProducer(ReleaseProducerRequest request, StreamObserver<ReleaseProducerResponse> response) {
+            tell(lostMarkers.releaseHere(request), response);
         }
     }
 

@@ -14,6 +14,8 @@ import io.weirlog.server.request.TopicLookup;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
+import io.weirlog.v1.AbortTransactionRequest;
+import io.weirlog.v1.AbortTransactionResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.InitTransactionsRequest;
@@ -39,6 +41,7 @@ public final class TransactionApi extends TransactionTranslation {
     private final TransactionListing listing;
     private final WritePlans plans;
     private final WholeWrites writes;
+    private final LostMarkers lostMarkers;
     private final RequestMemory memory;
 
     /// @param memory for requests that have not begun to be written yet
@@ -47,12 +50,14 @@ public final class TransactionApi extends TransactionTranslation {
             CoordinatorCalls<TransactionRequest, TransactionReply> calls,
             TransactionListing listing,
             WholeWrites writes,
+            LostMarkers lostMarkers,
             RequestMemory memory) {
         this.topics = topics;
         this.calls = calls;
         this.listing = listing;
         this.plans = new WritePlans(topics);
         this.writes = writes;
+        this.lostMarkers = lostMarkers;
         this.memory = memory;
     }
 
@@ -110,6 +115,18 @@ public final class TransactionApi extends TransactionTranslation {
                                                 .toList())
                                         .build()),
                 response);
+    }
+
+    @Override
+    public void abortTransaction(AbortTransactionRequest request, StreamObserver<AbortTransactionResponse> response) {
+        if (request.getTopic().isEmpty() && !request.hasPartition() && !request.hasProducerId()) {
+            super.abortTransaction(request, response);
+            return;
+        }
+        var aborted = unsupported()
+                .<CompletableFuture<Void>>map(TransactionApi::refused)
+                .orElseGet(() -> lostMarkers.abort(request, CallRights.current()));
+        tell(aborted.thenApply(_ -> AbortTransactionResponse.getDefaultInstance()), response);
     }
 
     @Override

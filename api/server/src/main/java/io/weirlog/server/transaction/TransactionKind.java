@@ -85,7 +85,8 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
                     TransactionRequest.End _,
                     TransactionRequest.BeginWrite _,
                     TransactionRequest.CommitWrite _,
-                    TransactionRequest.Abort _ -> true;
+                    TransactionRequest.Abort _,
+                    TransactionRequest.Release _ -> true;
             // Whoever writes the markers does not ask twice.
             case TransactionRequest.TakeEndings _,
                     TransactionRequest.MarkersWritten _,

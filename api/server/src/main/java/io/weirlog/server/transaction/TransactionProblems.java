@@ -8,6 +8,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
+import java.util.Optional;
 
 /// What clients are told when a coordinator of transactions refuses something.
 public final class TransactionProblems {
@@ -66,6 +67,47 @@ public final class TransactionProblems {
                         ServerProblems.shortened(id),
                         "current_epoch",
                         refused.currentEpoch().map(String::valueOf).orElse("")));
+    }
+
+    static Problem notOpenIn(String topic, int partition, long producerId) {
+        return Problems.problem(
+                Status.Code.FAILED_PRECONDITION,
+                ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
+                "producer " + producerId + " has no transaction left open in partition " + partition + " of topic '"
+                        + topic + "': see 'weirlog explain partition'");
+    }
+
+    /// @param id empty if the caller may not know it
+    static Problem inProgress(long producerId, Optional<String> id, boolean isDecided) {
+        var name = id.map(ServerProblems::shortened);
+        return Problems.problem(
+                Status.Code.FAILED_PRECONDITION,
+                ErrorReason.ERROR_REASON_TRANSACTION_IN_PROGRESS,
+                "nothing was aborted: the transaction of "
+                        + name.map(one -> "'" + one + "' (producer " + producerId + ")")
+                                .orElse("producer " + producerId)
+                        + (isDecided
+                                ? " is decided, and its coordinator is writing its markers: wait, or see 'weirlog"
+                                        + " explain transaction'"
+                                : " is still open at its coordinator: wait for its end, or stop the producer and abort"
+                                        + " all of it by its transactional id"),
+                name.map(one -> Map.of("transactional_id", one)).orElseGet(Map::of));
+    }
+
+    static Problem unasked(String why) {
+        return ServerProblems.retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_TRANSACTION_UNCONFIRMED,
+                "nothing was aborted: a coordinator that may still have the transaction cannot be asked (" + why
+                        + "): see 'weirlog explain topic __transactions'"));
+    }
+
+    static Problem markerUnconfirmed(String topic, int partition) {
+        return ServerProblems.retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
+                "partition %d of topic '%s' has not confirmed the abort: see 'weirlog explain partition', and try again"
+                        .formatted(partition, topic)));
     }
 
     /// Older nodes of the cluster would not know what to do.

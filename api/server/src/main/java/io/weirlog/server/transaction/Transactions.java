@@ -37,6 +37,8 @@ public final class Transactions implements AutoCloseable {
     private final TransactionListing listing;
     private final LocalTransactions local;
     private final Confirmations confirmations;
+    private final LostMarkerCalls lostMarkerCalls;
+    private final LostMarkers lostMarkers;
 
     /// @param log where markers go that this broker is to write
     /// @param executor runs what may block
@@ -53,12 +55,13 @@ public final class Transactions implements AutoCloseable {
         this.relay = relay;
         this.executor = executor;
         this.markers = new LocalMarkers(log);
+        var leaders = new RelayedMarkers(topics, markers, relay);
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 new TransactionKind(
                         TransactionConfig.DEFAULT,
                         producerIds::nextForTransactions,
-                        new MarkerWriter(new RelayedMarkers(topics, markers, relay), executor, timers)),
+                        new MarkerWriter(leaders, executor, timers)),
                 new Coordinators.Surroundings(
                         CoordinatorPartitions.of(partitions),
                         ReplicationClock.SYSTEM,
@@ -70,6 +73,8 @@ public final class Transactions implements AutoCloseable {
         this.listing = new TransactionListing(topics, coordinators, relay);
         this.local = new LocalTransactions(coordinators, creation::attempt);
         this.confirmations = new Confirmations(topics, calls, executor);
+        this.lostMarkerCalls = new LostMarkerCalls(topics, partitions, coordinators, relay);
+        this.lostMarkers = new LostMarkers(topics, lostMarkerCalls, leaders, executor);
     }
 
     /// Learns from the metadata what this broker leads.
@@ -93,12 +98,12 @@ public final class Transactions implements AutoCloseable {
     /// @param memory for requests that have not begun to be written yet
     public TransactionApi api(WholeWrites.Logs logs, RequestMemory memory) {
         return new TransactionApi(
-                topics, calls, listing, new WholeWrites(topics, calls, logs, relay, executor), memory);
+                topics, calls, listing, new WholeWrites(topics, calls, logs, relay, executor), lostMarkers, memory);
     }
 
     /// For other brokers.
     public CoordinatorApi coordinatorApi() {
-        return new CoordinatorApi(calls, listing, markers);
+        return new CoordinatorApi(calls, listing, markers, lostMarkerCalls);
     }
 
     @Override

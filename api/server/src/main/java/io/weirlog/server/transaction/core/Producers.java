@@ -191,4 +191,50 @@ final class Producers {
                 ? new TransactionReply.Done()
                 : Refusals.noProducerId();
     }
+
+    /// Looks at every id: operators ask rarely, so there is no index by producer id.
+    TransactionReply release(TransactionRequest.Release release, Changes changes) {
+        for (var entry : store.ids().entrySet()) {
+            var state = entry.getValue();
+            if (holds(state, release)) {
+                return new TransactionReply.Held(entry.getKey(), state.phase() instanceof Phase.Ending);
+            }
+            if (release.fences() && canWriteAs(state, release.producer())) {
+                return fence(entry.getKey(), state, release.producer(), changes);
+            }
+        }
+        return new TransactionReply.Done();
+    }
+
+    private static boolean holds(TransactionState state, TransactionRequest.Release release) {
+        var producerId = release.producer().id();
+        return switch (state.phase()) {
+            case Phase.Idle _ -> false;
+            // In the same epoch it may add the partition at any moment.
+            case Phase.Open open ->
+                canWriteAs(state, release.producer())
+                        || (state.producer().id() == producerId
+                                && open.partitions().contains(release.partition()));
+            // The id may have another producer id by now.
+            case Phase.Ending ending ->
+                state.last().orElseThrow().producer().id() == producerId
+                        && ending.partitions().contains(release.partition());
+        };
+    }
+
+    /// Whether the id has yet to get beyond that epoch.
+    private static boolean canWriteAs(TransactionState state, Producer producer) {
+        return state.producer().equals(producer) || state.producer().isOlderThan(producer);
+    }
+
+    /// As a new instance would. The last outcome stays, for a producer that repeats its commit.
+    private TransactionReply fence(TransactionalId id, TransactionState state, Producer producer, Changes changes) {
+        var next = spare.after(producer);
+        if (next.isEmpty()) {
+            return Refusals.noProducerId();
+        }
+        var init = new TransactionRequest.Init(id, state.timeoutMillis(), Optional.empty(), Optional.empty());
+        var _ = take(init, state, next.get(), changes);
+        return new TransactionReply.Done();
+    }
 }

@@ -30,6 +30,7 @@ final class RequestChecks {
             case TransactionRequest.CommitWrite _,
                     TransactionRequest.TakeEndings _,
                     TransactionRequest.MarkersWritten _,
+                    TransactionRequest.Release _,
                     TransactionRequest.ListIds _ -> Optional.empty();
         };
     }

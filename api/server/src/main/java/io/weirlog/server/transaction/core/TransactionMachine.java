@@ -177,6 +177,7 @@ public final class TransactionMachine {
             case TransactionRequest.Describe(var id) -> Optional.of(descriptions.describe(id, abortMillis(id)));
             case TransactionRequest.ListIds(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
             case TransactionRequest.Abort(var id) -> Optional.of(producers.abort(id, EndCause.OPERATOR, changes));
+            case TransactionRequest.Release release -> Optional.of(producers.release(release, changes));
         };
     }
 

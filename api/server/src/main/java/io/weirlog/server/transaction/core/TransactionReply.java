@@ -37,8 +37,13 @@ public sealed interface TransactionReply {
 
     record Ending(TransactionalId id, EndedTransaction end, NavigableSet<TopicPartition> partitions) {}
 
-    /// To MarkersWritten and Abort.
+    /// To MarkersWritten, Abort and Release.
     record Done() implements TransactionReply {}
+
+    /// To Release: the id's transaction forbids it.
+    ///
+    /// @param isDecided otherwise it is open
+    record Held(TransactionalId id, boolean isDecided) implements TransactionReply {}
 
     /// @param abortMillis after which its transaction is aborted, if one is open
     record Described(Summary summary, TransactionState state, OptionalLong abortMillis) implements TransactionReply {}

@@ -110,4 +110,10 @@ public sealed interface TransactionRequest {
 
     /// Aborts the id's open transaction, whoever asks.
     record Abort(TransactionalId id) implements TransactionRequest {}
+
+    /// Asks whether the producer's transaction may be aborted in one partition alone, whatever its id.
+    ///
+    /// @param producer in the epoch of the transaction that is open in the partition
+    /// @param fences also end that epoch, if an id still has it
+    record Release(Producer producer, TopicPartition partition, boolean fences) implements TransactionRequest {}
 }

@@ -1,0 +1,36 @@
+package io.weirlog.server.transaction;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.Acks;
+import io.weirlog.replication.AppendCommand;
+import io.weirlog.replication.AppendResult;
+import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.transaction.core.TransactionRecord;
+import io.weirlog.server.transaction.core.TransactionalId;
+import io.weirlog.wire.Payload;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Spares tests the 7 days after which a transactional id is forgotten.
+public final class ForgottenIds {
+    private ForgottenIds() {}
+
+    /// Appends the record that the id's coordinator would. It takes effect when that broker starts again.
+    public static void forget(ServedBroker coordinator, String id) {
+        var removed = TransactionRecordCodec.encode(new TransactionRecord.IdRemoved(new TransactionalId(id)));
+        var batch = new RecordBatchBuilder(Compression.NONE, 128);
+        batch.append(System.currentTimeMillis(), removed.key().toByteArray(), null, List.of());
+        var topic = TransactionsTopic.in(coordinator.topics().image()).orElseThrow();
+        var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        var result = new CompletableFuture<AppendResult>();
+        var command = new AppendCommand(
+                Payload.of(batch.build()), 1, Acks.ALL, Optional.empty(), deadlineNanos, result::complete);
+        coordinator.entries().partitions().append(TransactionsTopic.partitionOf(id, topic), command);
+        assertInstanceOf(AppendResult.Appended.class, result.join());
+    }
+}
