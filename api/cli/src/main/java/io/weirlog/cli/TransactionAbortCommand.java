@@ -1,7 +1,11 @@
 package io.weirlog.cli;
 
 import com.google.gson.JsonObject;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.WeirlogClient;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -12,7 +16,8 @@ import picocli.CommandLine.Parameters;
         name = "abort",
         description = {
             "Abort the open transaction of a producer that does not end it itself: asks first.",
-            "Its records stay invisible to readers of committed records."
+            "Its records stay invisible to readers of committed records.",
+            "With --producer-id, abort a transaction that an unclean election has left open in one partition."
         })
 final class TransactionAbortCommand implements Callable<Integer> {
     private final Streams streams;
@@ -23,13 +28,36 @@ final class TransactionAbortCommand implements Callable<Integer> {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "ID", description = "The transactional id.")
-    private String id = "";
+    @ArgGroup(multiplicity = "1")
+    private Target target = new Target();
 
     @Option(
             names = {"-y", "--yes"},
             description = "Do not ask.")
     private boolean yes;
+
+    static final class Target {
+        @Parameters(paramLabel = "ID", description = "The transactional id.")
+        private String id = "";
+
+        @ArgGroup(exclusive = false)
+        private @Nullable LeftOpen leftOpen;
+    }
+
+    static final class LeftOpen {
+        @Option(names = "--topic", required = true, paramLabel = "NAME", description = "The topic where it is open.")
+        private String topic = "";
+
+        @Option(names = "--partition", required = true, paramLabel = "N", description = "The partition of that topic.")
+        private int partition;
+
+        @Option(
+                names = "--producer-id",
+                required = true,
+                paramLabel = "N",
+                description = "The producer id, as 'weirlog explain partition' shows it.")
+        private long producerId;
+    }
 
     TransactionAbortCommand(Streams streams) {
         this.streams = streams;
@@ -38,16 +66,46 @@ final class TransactionAbortCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            if (!yes && !Confirmation.ask(streams, "Abort the open transaction of " + id + "?")) {
-                throw new CommandFailed("nothing was aborted: say yes, or give --yes");
+            var leftOpen = target.leftOpen;
+            if (leftOpen == null) {
+                abort(client, target.id);
+            } else {
+                abort(client, leftOpen);
             }
-            client.transactions().abort(id);
-            output.print(streams.out(), () -> "aborted the transaction of " + id, () -> {
-                var json = new JsonObject();
-                json.addProperty("aborted", id);
-                return json;
-            });
         }
         return ExitCode.OK;
+    }
+
+    private void abort(WeirlogClient client, String id) throws CommandFailed {
+        confirm("Abort the open transaction of " + id + "?");
+        client.transactions().abort(id);
+        output.print(streams.out(), () -> "aborted the transaction of " + id, () -> {
+            var json = new JsonObject();
+            json.addProperty("aborted", id);
+            return json;
+        });
+    }
+
+    private void abort(WeirlogClient client, LeftOpen leftOpen) throws CommandFailed {
+        if (leftOpen.partition < 0) {
+            throw new CommandFailed("--partition counts from 0");
+        }
+        var partition = new PartitionRef(leftOpen.topic, leftOpen.partition);
+        var what = "the transaction of producer " + leftOpen.producerId + " in " + partition;
+        confirm("Abort " + what + ", even if it was committed in other partitions?");
+        client.transactions().abort(partition, leftOpen.producerId);
+        output.print(streams.out(), () -> "aborted " + what, () -> {
+            var json = new JsonObject();
+            json.addProperty("topic", partition.topic());
+            json.addProperty("partition", partition.partition());
+            json.addProperty("producer_id", leftOpen.producerId);
+            return json;
+        });
+    }
+
+    private void confirm(String question) throws CommandFailed {
+        if (!yes && !Confirmation.ask(streams, question)) {
+            throw new CommandFailed("nothing was aborted: say yes, or give --yes");
+        }
     }
 }

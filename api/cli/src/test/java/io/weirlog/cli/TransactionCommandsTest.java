@@ -128,6 +128,26 @@ class TransactionCommandsTest {
         assertEquals(1, withInput("", "transaction describe nobody").code());
     }
 
+    /// `LostMarkerTest` has the transactions that this ends.
+    @Test
+    void aLiveTransactionIsNotAbortedByItsProducerId() {
+        open("alive");
+        var producerId = JsonParser.parseString(done("transaction describe alive -o json"))
+                .getAsJsonObject()
+                .get("producer_id")
+                .getAsLong();
+        var abort = "transaction abort --topic orders --producer-id " + producerId;
+        var live = withInput("y\n", abort + " --partition 1");
+        assertEquals(1, live.code());
+        assertTrue(live.err().contains("'alive' (producer " + producerId + ") is still open"), live.err());
+        var elsewhere = withInput("", abort + " --partition 0 --yes");
+        assertTrue(elsewhere.err().contains("has no transaction left open in partition 0"), elsewhere.err());
+        assertEquals(2, withInput("", abort + " --yes").code(), "no partition");
+        assertEquals(2, withInput("", abort + " --partition 1 alive --yes").code(), "both forms");
+        assertEquals(2, withInput("", "transaction abort --yes").code(), "neither form");
+        assertEquals("aborted the transaction of alive", done("transaction abort --yes alive"));
+    }
+
     @Test
     void theRequestOfTheDocsWritesOnce() throws Exception {
         var lines = withInput("one\n", "produce orders --partition 0");

@@ -70,9 +70,27 @@ public final class Transactions {
     ///
     /// @throws WeirlogException `UNKNOWN_TRANSACTIONAL_ID`, or `TRANSACTION_NOT_OPEN`
     public void abort(String transactionalId) {
-        var request = AbortTransactionRequest.newBuilder()
+        abort(AbortTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
-                .build();
+                .build());
+    }
+
+    /// Aborts a transaction that stays open in one partition because an unclean election has lost its marker.
+    /// Its records there are aborted even if it was committed. An older Kafka client that still has their epoch
+    /// is fenced.
+    ///
+    /// @throws WeirlogException `TRANSACTION_NOT_OPEN` if the producer has none open there,
+    ///     `TRANSACTION_IN_PROGRESS` if a coordinator still has it, or `TRANSACTION_UNCONFIRMED` if a
+    ///     coordinator cannot be asked
+    public void abort(PartitionRef partition, long producerId) {
+        abort(AbortTransactionRequest.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setProducerId(producerId)
+                .build());
+    }
+
+    private void abort(AbortTransactionRequest request) {
         calls.call(
                 TransactionServiceGrpc.getAbortTransactionMethod(),
                 request,

@@ -35,6 +35,13 @@ final class Commands {
         return parts.filter(part -> !part.isEmpty()).collect(Collectors.joining(" "));
     }
 
+    /// Aborts what a producer has left open in one partition.
+    static String abortIn(PartitionName partition, long producerId) {
+        var topic = partition.topic();
+        return "weirlog transaction abort --topic" + (topic.startsWith("-") ? "=" + quoted(topic) : " " + word(topic))
+                + " --partition " + partition.partition() + " --producer-id " + producerId;
+    }
+
     /// An argument by itself. One that begins with `@` names a file of arguments, unless there are two of them.
     private static String word(String text) {
         return quoted(text.startsWith("@") ? "@" + text : text);

@@ -147,6 +147,7 @@ public final class PartitionWords {
 
     private static Telling heldBack(PartitionFinding.ReadersHeldBack held) {
         var id = held.transactionalId();
+        var abortHere = Commands.abortIn(held.partition(), held.producerId());
         return new Telling(
                 FindingKind.FINDING_KIND_READERS_HELD_BACK,
                 "readers of committed records get no further than offset " + held.startOffset() + " of "
@@ -156,12 +157,12 @@ public final class PartitionWords {
                                 .orElse("producer " + held.producerId())
                         + " is open since there",
                 "It ends by itself after its timeout. If its producer is gone, abort it. If it stays open after an"
-                        + " unclean election, its marker is lost: send a record to this partition under the same"
-                        + " transactional id, and abort that transaction.",
+                        + " unclean election, its marker is lost: abort it in this partition, by its producer id.",
                 id.map(name -> List.of(
                                 Commands.weirlog("explain transaction", name),
-                                Commands.weirlog("transaction abort", name)))
-                        .orElseGet(() -> List.of(Commands.weirlog("transaction list"))),
+                                Commands.weirlog("transaction abort", name),
+                                abortHere))
+                        .orElseGet(() -> List.of(Commands.weirlog("transaction list"), abortHere)),
                 id.map(name -> Map.of(
                                 "topic", held.partition().topic(),
                                 "partition", Integer.toString(held.partition().partition()),

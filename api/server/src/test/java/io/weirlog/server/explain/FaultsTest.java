@@ -211,7 +211,12 @@ class FaultsTest {
         assertSays("offset 99 of orders-0", told.what());
         assertSays("'billing run'", told.cause());
         assertSays("after an unclean election, its marker is lost", told.remedy());
-        assertEquals("weirlog transaction abort 'billing run'", told.commands().getLast());
+        assertEquals(
+                List.of(
+                        "weirlog explain transaction 'billing run'",
+                        "weirlog transaction abort 'billing run'",
+                        "weirlog transaction abort --topic orders --partition 0 --producer-id 4711"),
+                told.commands());
     }
 
     /// A broker that has just started knows only that it is so.
