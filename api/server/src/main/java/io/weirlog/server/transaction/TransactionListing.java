@@ -76,14 +76,20 @@ final class TransactionListing {
 
     private CompletableFuture<ListTransactionsResponse> everywhere(ListTransactionsRequest request) {
         var brokers = new TreeSet<BrokerId>();
-        TransactionsTopic.in(topics.image())
-                .ifPresent(topic -> topic.partitions()
-                        .forEach(partition -> partition.leader().ifPresent(brokers::add)));
-        return merged(
-                request,
-                brokers.stream()
-                        .map(broker -> broker.equals(topics.self()) ? here(request) : at(broker, request))
-                        .toList());
+        var leaderless = ListTransactionsResponse.newBuilder();
+        TransactionsTopic.in(topics.image()).ifPresent(topic -> {
+            for (var partition : topic.partitions()) {
+                if (partition.leader().isPresent()) {
+                    brokers.add(partition.leader().get());
+                } else {
+                    leaderless.addProblems(ServerProblems.opening(topic.name(), partition.partition()));
+                }
+            }
+        });
+        List<CompletableFuture<ListTransactionsResponse>> asked = new ArrayList<>();
+        asked.add(CompletableFuture.completedFuture(leaderless.build()));
+        brokers.forEach(broker -> asked.add(broker.equals(topics.self()) ? here(request) : at(broker, request)));
+        return merged(request, asked);
     }
 
     private static int size(ListTransactionsRequest request) {

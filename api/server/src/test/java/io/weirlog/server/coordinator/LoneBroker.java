@@ -93,6 +93,10 @@ public final class LoneBroker implements AutoCloseable {
         return executor;
     }
 
+    public ScheduledExecutorService timers() {
+        return timers;
+    }
+
     public TopicLookup topics() {
         return new TopicLookup(feed, SELF, CompletableFuture::new, executor);
     }
@@ -129,6 +133,20 @@ public final class LoneBroker implements AutoCloseable {
                                 partition.leaderEpoch().value() + 1),
                         Optional.of(new Election(ElectionReason.PREFERRED, true))))
                 .toList());
+    }
+
+    /// Leaves one partition of the topic without a leader.
+    public void depose(String topic, int number) {
+        var found = feed.image().topic(topic).orElseThrow();
+        var before = found.partition(number).orElseThrow();
+        var after = new PartitionImage(
+                number,
+                before.replicas(),
+                before.inSyncReplicas(),
+                Optional.empty(),
+                new LeaderEpoch(before.leaderEpoch().value() + 1),
+                before.partitionEpoch() + 1);
+        apply(List.of(new MetadataEvent.PartitionChanged(found.id(), topic, after, Optional.empty())));
     }
 
     private static PartitionImage image(int number, BrokerId leader, int epoch) {
