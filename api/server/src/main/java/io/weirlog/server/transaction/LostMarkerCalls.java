@@ -10,6 +10,7 @@ import io.weirlog.internal.v1.ReleaseProducerResponse;
 import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.metadata.PartitionImage;
+import io.weirlog.replication.PartitionView;
 import io.weirlog.replication.Partitions;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
@@ -17,6 +18,7 @@ import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.request.StillLeading;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
@@ -28,12 +30,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// The questions of [LostMarkers]: brings each to the broker that must answer, and answers those for this
-/// broker. Each is asked once, and fails with a [RelayException].
-final class LostMarkerCalls {
+/// broker.
+final class LostMarkerCalls implements LostMarkers.Calls {
     private static final long WAIT_MILLIS_MAX = 2_000;
 
     private final TopicLookup topics;
     private final Partitions partitions;
+    private final StillLeading leading;
     private final Coordinators<TransactionRequest, TransactionReply> coordinators;
     private final Relay relay;
 
@@ -44,11 +47,13 @@ final class LostMarkerCalls {
             Relay relay) {
         this.topics = topics;
         this.partitions = partitions;
+        this.leading = new StillLeading(partitions);
         this.coordinators = coordinators;
         this.relay = relay;
     }
 
-    CompletableFuture<FindOpenTransactionResponse> find(TopicPartition partition, long producerId) {
+    @Override
+    public CompletableFuture<FindOpenTransactionResponse> find(TopicPartition partition, long producerId) {
         var request = FindOpenTransactionRequest.newBuilder()
                 .setPartition(Messages.partition(partition))
                 .setProducerId(producerId)
@@ -57,8 +62,9 @@ final class LostMarkerCalls {
                 partition, TransactionCoordinatorServiceGrpc.getFindOpenTransactionMethod(), request, this::findHere);
     }
 
-    /// @param coordinator a partition of `__transactions`
-    CompletableFuture<ReleaseProducerResponse> release(TopicPartition coordinator, TransactionRequest.Release release) {
+    @Override
+    public CompletableFuture<ReleaseProducerResponse> release(
+            TopicPartition coordinator, TransactionRequest.Release release) {
         var request = ReleaseProducerRequest.newBuilder()
                 .setCoordinator(Messages.partition(coordinator))
                 .setProducer(Messages.producer(release.producer()))
@@ -85,12 +91,23 @@ final class LostMarkerCalls {
         if (partition.isEmpty()) {
             return refused(ServerProblems.invalidRequest("a partition that cannot be"));
         }
-        return partitions
-                .producers(partition.get())
+        return producers(partition.get())
                 .completeOnTimeout(Optional.empty(), WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenCompose(producers -> producers.isPresent()
                         ? CompletableFuture.completedFuture(open(producers.get(), request.getProducerId()))
                         : refused(noLeader(partition.get())));
+    }
+
+    /// Empty unless this broker is sure to lead the partition. A deposed leader would miss an open transaction,
+    /// or show one that has ended and get its producer fenced.
+    private CompletableFuture<Optional<List<ProducerTable.Entry>>> producers(TopicPartition partition) {
+        var view = partitions.view(partition).orElseGet(PartitionView.Opening::new);
+        if (!(view instanceof PartitionView.Leading led)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return partitions
+                .producers(partition)
+                .thenCompose(read -> leading.in(partition, led.epoch()).thenApply(leads -> read.filter(_ -> leads)));
     }
 
     private static FindOpenTransactionResponse open(List<ProducerTable.Entry> producers, long producerId) {

@@ -30,18 +30,28 @@ import java.util.concurrent.Executor;
 /// 4. The coordinators confirm again, and end that epoch if an id still has it. Otherwise a client that keeps
 ///    its epoch could add its next transaction to the open one, lose these records to the marker, and commit
 ///    the rest.
-/// 5. The leader writes an abort marker with the next epoch, and the number of the producer's last marker.
+/// 5. The leader confirms once more. Such a client may have committed the records between 3 and 4.
+/// 6. The leader writes an abort marker with the next epoch, and the number of the producer's last marker.
 ///
 /// From step 4 on, the producer's transactions have at least the marker's epoch, and higher numbers. So the
 /// marker ends none of them however late it comes, and refuses none of their batches and markers (P5).
 final class LostMarkers {
     private final TopicLookup topics;
-    private final LostMarkerCalls calls;
+    private final Calls calls;
     private final MarkerLeaders leaders;
     private final Executor executor;
 
+    /// The questions to other brokers, or to this one. Each is asked once, and fails with a [RelayException].
+    interface Calls {
+        CompletableFuture<FindOpenTransactionResponse> find(TopicPartition partition, long producerId);
+
+        /// @param coordinator a partition of `__transactions`
+        CompletableFuture<ReleaseProducerResponse> release(
+                TopicPartition coordinator, TransactionRequest.Release release);
+    }
+
     /// @param executor runs what may block
-    LostMarkers(TopicLookup topics, LostMarkerCalls calls, MarkerLeaders leaders, Executor executor) {
+    LostMarkers(TopicLookup topics, Calls calls, MarkerLeaders leaders, Executor executor) {
         this.topics = topics;
         this.calls = calls;
         this.leaders = leaders;
@@ -107,9 +117,16 @@ final class LostMarkers {
                     TransactionMarker.Outcome.ABORT,
                     open.getLastTransactionNumber());
             return release(producer, false)
-                    .thenComposeAsync(_ -> calls.find(partition, producerId), executor)
-                    .thenComposeAsync(now -> now.equals(open) ? release(producer, true) : refused(notOpen()), executor)
+                    .thenComposeAsync(_ -> confirm(open), executor)
+                    .thenComposeAsync(_ -> release(producer, true), executor)
+                    .thenComposeAsync(_ -> confirm(open), executor)
                     .thenComposeAsync(_ -> write(marker), executor);
+        }
+
+        /// Fails unless the same transaction is still open.
+        private CompletableFuture<Void> confirm(FindOpenTransactionResponse open) {
+            return calls.find(partition, producerId)
+                    .thenCompose(now -> unless(now.equals(open) ? Optional.empty() : Optional.of(notOpen())));
         }
 
         private Problem notOpen() {
