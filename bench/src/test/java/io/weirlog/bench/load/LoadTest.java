@@ -52,7 +52,8 @@ class LoadTest {
 
     @Test
     void aSmallRunOfRightsEndsWell() {
-        var exitCode = new CommandLine(new Rights()).execute("--starts=1", "--rounds=2", "--records=1000", "--single-records=100");
+        var exitCode = new CommandLine(new Rights())
+                .execute("--starts=1", "--rounds=2", "--records=1000", "--single-records=100");
         assertEquals(0, exitCode);
     }
 

@@ -70,12 +70,12 @@ final class LostMarkers {
             return refused(ServerProblems.invalidRequest("`partition` and `producer_id` must not be negative"));
         }
         var named = new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, OptionalInt.of(request.getPartition()));
-        return topics.onceKnown(List.of(named))
-                .thenCompose(_ -> switch (topics.find(named.topic(), named.topicId(), named.partition())) {
-                    case TopicLookup.Found.Nothing(var problem) -> refused(problem);
-                    case TopicLookup.Found.Topic(var topic) ->
-                        new Abort(request, new TopicPartition(topic.id(), request.getPartition()), rights).run();
-                });
+        return topics.onceKnown(List.of(named)).thenCompose(_ -> switch (topics.find(
+                named.topic(), named.topicId(), named.partition())) {
+            case TopicLookup.Found.Nothing(var problem) -> refused(problem);
+            case TopicLookup.Found.Topic(var topic) ->
+                new Abort(request, new TopicPartition(topic.id(), request.getPartition()), rights).run();
+        });
     }
 
     private static <A> CompletableFuture<A> refused(Problem problem) {
