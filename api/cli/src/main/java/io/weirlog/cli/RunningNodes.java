@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import io.weirlog.server.Broker;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.ClientPort;
@@ -82,7 +83,9 @@ final class RunningNodes implements AutoCloseable {
 
     /// The same for Kafka's clients; empty if no node has a port for them.
     String kafkaAddresses() {
-        return nodes.stream().flatMap(node -> node.kafkaAddress().stream()).collect(Collectors.joining(","));
+        return nodes.stream()
+                .flatMap(node -> node.address(Broker.KAFKA_LISTENER).stream())
+                .collect(Collectors.joining(","));
     }
 
     /// The address of a console; empty if no node has one.

@@ -25,6 +25,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +99,34 @@ class ClientPortTest {
             assertEquals(Optional.empty(), topics.endpoint(new BrokerId(3), Broker.KAFKA_LISTENER));
             second.append("orders", 0, "also for clients of gRPC");
         }
+    }
+
+    @Test
+    void portsOpenServeAndDrainInOneOrderAndCloseInTheOther(@TempDir Path folder) throws Exception {
+        var recording = new RecordingPort(new ArrayList<>());
+        var config = new TestCluster(folder, 1, 1)
+                .with(ConfigKeys.KAFKA_PORT, "0")
+                .with(ConfigKeys.KAFKA_EXTERNAL_PORT, "0")
+                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
+                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_PORT, "9094")
+                .config(1);
+        try (var node = Node.start(config, List.of(recording))) {
+            assertEquals(Optional.of(node.clientAddress()), node.address(Broker.CLIENT_LISTENER));
+            assertEquals(Optional.of("127.0.0.1:" + RecordingPort.BOUND), node.address(Broker.KAFKA_LISTENER));
+            assertEquals(Optional.of("localhost:9094"), node.address(Broker.KAFKA_EXTERNAL_LISTENER));
+            assertEquals(Optional.empty(), node.address("another"));
+        }
+        assertEquals(
+                List.of(
+                        "open kafka",
+                        "open kafka-external",
+                        "serve kafka",
+                        "serve kafka-external",
+                        "drain kafka",
+                        "drain kafka-external",
+                        "close kafka-external",
+                        "close kafka"),
+                recording.calls());
     }
 
     /// Whatever it needs of the broker is there until then.
@@ -194,6 +224,42 @@ class ClientPortTest {
                 Optional.of(new NodeConfig.KafkaPort(
                         port, Optional.empty(), OptionalInt.empty(), false, 0, Optional.empty())),
                 network.tls()));
+    }
+
+    /// Binds nothing, and notes the calls to its listeners.
+    private record RecordingPort(List<String> calls) implements ClientPort {
+        static final int BOUND = 9092;
+
+        @Override
+        public String name() {
+            return Broker.KAFKA_LISTENER;
+        }
+
+        @Override
+        public ClientListener open(InetSocketAddress address, ServedBroker broker) {
+            calls.add("open " + broker.listener());
+            return new ClientListener() {
+                @Override
+                public int port() {
+                    return BOUND;
+                }
+
+                @Override
+                public void serve() {
+                    calls.add("serve " + broker.listener());
+                }
+
+                @Override
+                public void drain(Duration grace) {
+                    calls.add("drain " + broker.listener());
+                }
+
+                @Override
+                public void close(Duration grace) {
+                    calls.add("close " + broker.listener());
+                }
+            };
+        }
     }
 
     /// Speaks lines.

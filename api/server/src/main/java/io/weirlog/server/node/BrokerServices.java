@@ -70,6 +70,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,9 +78,6 @@ import org.slf4j.LoggerFactory;
 /// which clients find them.
 final class BrokerServices implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServices.class);
-
-    /// Their port charges clients itself, also for what it then asks of the services.
-    private static final Set<String> KAFKA_LISTENERS = Set.of(Broker.KAFKA_LISTENER, Broker.KAFKA_EXTERNAL_LISTENER);
 
     private final NodeConfig config;
     private final NodeIdentity identity;
@@ -99,9 +97,12 @@ final class BrokerServices implements AutoCloseable {
     private final GrpcListener grpc;
 
     /// @param executor runs what may block
-    /// @param kafka the port for Kafka's clients, if it is configured
+    /// @param protocols served besides gRPC
     record Surroundings(
-            ExecutorService executor, MeterRegistry registry, AccessControl access, Optional<ClientPort> kafka) {}
+            ExecutorService executor,
+            MeterRegistry registry,
+            AccessControl access,
+            List<ClientProtocols.Protocol> protocols) {}
 
     /// Listens for clients and turns them away until [#serve].
     BrokerServices(
@@ -127,14 +128,14 @@ final class BrokerServices implements AutoCloseable {
                 surroundings.access().guard().isOn());
         this.openStreams = parts.opened(new OpenStreams());
         try {
-            this.grpc = listen(surroundings.registry(), surroundings.access(), surroundings.kafka());
+            this.grpc = listen(surroundings.registry(), surroundings.access(), surroundings.protocols());
         } catch (NodeStartException | RuntimeException | Error e) {
             parts.close();
             throw e;
         }
     }
 
-    private GrpcListener listen(MeterRegistry registry, AccessControl access, Optional<ClientPort> kafka)
+    private GrpcListener listen(MeterRegistry registry, AccessControl access, List<ClientProtocols.Protocol> protocols)
             throws NodeStartException {
         var facts = new NodeFacts(identity.clusterId(), config.nodeId(), BuildInfo.VERSION, config.limits());
         var topics = new TopicLookup(metadata.feed(), config.nodeId(), metadata::caughtUp, executor);
@@ -234,13 +235,12 @@ final class BrokerServices implements AutoCloseable {
         AccessControl.requireRows(services);
         // The last one sees a call first.
         var guards = new ArrayList<ServerInterceptor>();
-        guards.add(new ThrottledCalls(quotas, KAFKA_LISTENERS, openStreams, executor));
+        guards.add(new ThrottledCalls(quotas, chargingThemselves(protocols), openStreams, executor));
         guards.addAll(access.doors());
         guards.add(watch);
         guards.add(connections);
         var opened = open(
-                config.network().clientPort(),
-                "--port or client.port",
+                ClientProtocols.grpc(config),
                 address -> new GrpcListener(
                         address,
                         metadata.tls().clientPort(connections, arrivals),
@@ -252,12 +252,11 @@ final class BrokerServices implements AutoCloseable {
                         openStreams,
                         threads,
                         executor));
-        listeners.opened(Broker.CLIENT_LISTENER, new Endpoint(Node.advertisedHost(config), opened.port()), opened);
-        if (kafka.isPresent()) {
-            openKafka(
-                    kafka.get(),
+        for (var protocol : protocols) {
+            openPorts(
+                    protocol,
                     new ServedBroker(
-                            Broker.KAFKA_LISTENER,
+                            protocol.module().name(),
                             config,
                             facts,
                             topics,
@@ -315,28 +314,22 @@ final class BrokerServices implements AutoCloseable {
                 .orElse(GroupConfig.DEFAULT);
     }
 
-    private void openKafka(ClientPort kafka, ServedBroker served) throws NodeStartException {
-        var settings = config.network().kafka().orElseThrow();
-        // Both ports share it.
-        served.means().requests().measure(kafka.name(), served.bounds().requests());
-        var opened = open(settings.port(), "kafka.port or --kafka", address -> kafka.open(address, served));
-        var endpoint = new Endpoint(
-                settings.advertisedHost().orElseGet(() -> Node.advertisedHost(config)),
-                settings.advertisedPort().orElseGet(opened::port));
-        listeners.opened(served.listener(), endpoint, opened);
-        LOG.info("the port for Kafka's clients is {}", endpoint);
-        if (settings.external().isPresent()) {
-            openExternal(kafka, settings.external().get(), served.at(Broker.KAFKA_EXTERNAL_LISTENER));
-        }
+    /// The listeners of other protocols charge their clients themselves, also for their calls to the services.
+    private static Set<String> chargingThemselves(List<ClientProtocols.Protocol> protocols) {
+        return protocols.stream()
+                .flatMap(protocol -> protocol.ports().stream())
+                .map(ClientProtocols.Port::listener)
+                .collect(Collectors.toSet());
     }
 
-    private void openExternal(ClientPort kafka, NodeConfig.ExternalPort settings, ServedBroker served)
-            throws NodeStartException {
-        var opened = open(settings.port(), "kafka.external.port", address -> kafka.open(address, served));
-        var endpoint = new Endpoint(
-                settings.advertisedHost(), settings.advertisedPort().orElseGet(opened::port));
-        listeners.opened(served.listener(), endpoint, opened);
-        LOG.info("the external port for Kafka's clients is {}", endpoint);
+    private void openPorts(ClientProtocols.Protocol protocol, ServedBroker served) throws NodeStartException {
+        var module = protocol.module();
+        // All ports of a protocol share this memory.
+        served.means().requests().measure(module.name(), served.bounds().requests());
+        for (var port : protocol.ports()) {
+            var opened = open(port, address -> module.open(address, served.at(port.listener())));
+            LOG.info("{} is {}", port.title(), endpoint(port, opened));
+        }
     }
 
     /// Binds a port.
@@ -345,17 +338,25 @@ final class BrokerServices implements AutoCloseable {
         L open(InetSocketAddress address) throws IOException;
     }
 
-    /// @param setting where the port is configured
-    private <L extends ClientListener> L open(int port, String setting, Binding<L> binding) throws NodeStartException {
+    /// Binds the port. From then on its listener serves, drains and closes with the others.
+    private <L extends ClientListener> L open(ClientProtocols.Port port, Binding<L> binding) throws NodeStartException {
         var host = config.network().clientHost();
         try {
-            return binding.open(new InetSocketAddress(host, port));
+            var opened = binding.open(new InetSocketAddress(host, port.number()));
+            listeners.opened(port.listener(), endpoint(port, opened), opened);
+            return opened;
         } catch (IOException e) {
             throw new NodeStartException(
-                    "cannot listen on " + host + ":" + port + ": is the port in use? Give another with " + setting
-                            + " (" + e.getMessage() + ")",
+                    "cannot listen on " + host + ":" + port.number() + ": is the port in use? Give another with "
+                            + port.setting() + " (" + e.getMessage() + ")",
                     e);
         }
+    }
+
+    private Endpoint endpoint(ClientProtocols.Port port, ClientListener listener) {
+        return new Endpoint(
+                port.advertisedHost().orElseGet(() -> Node.advertisedHost(config)),
+                port.advertisedPort().orElseGet(listener::port));
     }
 
     private ProducerApi producer(

@@ -4,7 +4,6 @@ import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Endpoint;
-import io.weirlog.server.Broker;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AuthMode;
@@ -69,7 +68,8 @@ public final class Node implements AutoCloseable {
 
     private Node(NodeConfig config, List<ClientPort> ports) throws NodeStartException {
         this.config = config;
-        var kafka = kafkaPort(config, ports);
+        // Before anything is opened: a node must not start without a protocol that is configured.
+        var protocols = ClientProtocols.configured(config, ports);
         try {
             var directory = parts.opened(
                     NodeFolder.open(config.dataDir(), config.nodeId(), config.clusterId(), !config.joinsOthers()));
@@ -98,7 +98,7 @@ public final class Node implements AutoCloseable {
             access.set(Optional.of(control));
             broker = config.is(Role.BROKER)
                     ? Optional.of(parts.opened(new NodeBroker(
-                            config, identity, directory.cleanStop(), metadata, executor, meters, control, kafka)))
+                            config, identity, directory.cleanStop(), metadata, executor, meters, control, protocols)))
                     : Optional.empty();
             broker.ifPresent(part -> {
                 part.internalServices().forEach(internal::add);
@@ -137,21 +137,6 @@ public final class Node implements AutoCloseable {
     /// @param ports opened if they are configured
     public static Node start(NodeConfig config, List<ClientPort> ports) throws NodeStartException {
         return new Node(config, ports);
-    }
-
-    /// Looked for before anything is opened: who asks for it must not get a node without it.
-    private static Optional<ClientPort> kafkaPort(NodeConfig config, List<ClientPort> ports) throws NodeStartException {
-        if (config.network().kafka().isEmpty() || !config.is(Role.BROKER)) {
-            return Optional.empty();
-        }
-        var kafka = ports.stream()
-                .filter(port -> port.name().equals(Broker.KAFKA_LISTENER))
-                .findFirst();
-        if (kafka.isEmpty()) {
-            throw new NodeStartException("kafka.port is set, but this program cannot serve Kafka clients: the module"
-                    + " weirlog-kafka is not on its class path. Add it, or set kafka.port to 'off'");
-        }
-        return kafka;
     }
 
     private void watch(CompletableFuture<Throwable> source) {
@@ -296,9 +281,9 @@ public final class Node implements AutoCloseable {
                 .orElseGet(() -> new Endpoint(internalName(), internal.port()).toString());
     }
 
-    /// Where Kafka's clients reach the node, "host:port"; empty if it has no port for them.
-    public Optional<String> kafkaAddress() {
-        return broker.flatMap(NodeBroker::kafkaAddress);
+    /// Where the clients of a listener reach the node, "host:port"; empty if it has no listener of that name.
+    public Optional<String> address(String listener) {
+        return broker.flatMap(part -> part.endpoint(listener)).map(Endpoint::toString);
     }
 
     /// The port for metrics and probes, if there is one.

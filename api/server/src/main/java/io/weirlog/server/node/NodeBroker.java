@@ -65,7 +65,7 @@ final class NodeBroker implements AutoCloseable {
     /// Listens for clients and turns them away until [#start].
     ///
     /// @param access who clients are, and what they may do
-    /// @param kafka the port for Kafka's clients, if it is configured
+    /// @param protocols served besides gRPC
     NodeBroker(
             NodeConfig config,
             NodeIdentity identity,
@@ -74,7 +74,7 @@ final class NodeBroker implements AutoCloseable {
             ExecutorService executor,
             NodeMeters meters,
             AccessControl access,
-            Optional<ClientPort> kafka)
+            List<ClientProtocols.Protocol> protocols)
             throws NodeStartException {
         this.config = config;
         this.identity = identity;
@@ -104,7 +104,7 @@ final class NodeBroker implements AutoCloseable {
                     storage,
                     broker,
                     settings,
-                    new BrokerServices.Surroundings(executor, registry, access, kafka)));
+                    new BrokerServices.Surroundings(executor, registry, access, protocols)));
         } catch (NodeStartException | RuntimeException | Error e) {
             parts.close();
             throw e;
@@ -252,9 +252,8 @@ final class NodeBroker implements AutoCloseable {
         return new Endpoint(Node.advertisedHost(config), services.port()).toString();
     }
 
-    Optional<String> kafkaAddress() {
-        return Optional.ofNullable(services.endpoints().get(Broker.KAFKA_LISTENER))
-                .map(Endpoint::toString);
+    Optional<Endpoint> endpoint(String listener) {
+        return Optional.ofNullable(services.endpoints().get(listener));
     }
 
     CompletableFuture<Throwable> failure() {

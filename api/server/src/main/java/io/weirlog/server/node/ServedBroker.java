@@ -40,7 +40,7 @@ public record ServedBroker(
         Bounds bounds,
         AccessControl access,
         Means means) {
-    /// The same broker for another port of the same protocol.
+    /// The same broker for one of the protocol's ports.
     ServedBroker at(String otherListener) {
         return new ServedBroker(otherListener, config, facts, topics, entries, bounds, access, means);
     }
