@@ -119,8 +119,18 @@ final class Contenders implements AutoCloseable {
 
     /// In the one order in even rounds and in the other in odd ones, so that none is always the first, or the last.
     void eachInRound(int round, int rounds, Step step) throws Exception {
-        var order = round % 2 == 0 ? started : started.reversed();
-        each("round " + round + " of " + rounds, order.entrySet(), step);
+        each("round " + round + " of " + rounds, order(round), step);
+    }
+
+    /// The same without a word, for short steps.
+    void inTurn(int turn, Step step) throws Exception {
+        for (var one : order(turn)) {
+            step.of(one.getKey(), one.getValue());
+        }
+    }
+
+    private Set<Map.Entry<String, Contender>> order(int turn) {
+        return (turn % 2 == 0 ? started : started.reversed()).entrySet();
     }
 
     private static void each(String what, Set<Map.Entry<String, Contender>> contenders, Step step) throws Exception {

@@ -13,6 +13,16 @@ import java.time.Duration;
 /// @param clientAllocatedBytes on the heap of this process
 record Measured(
         long records, long bytes, Duration wall, Duration clientCpu, Duration nodesCpu, long clientAllocatedBytes) {
+    Measured plus(Measured other) {
+        return new Measured(
+                records + other.records,
+                bytes + other.bytes,
+                wall.plus(other.wall),
+                clientCpu.plus(other.clientCpu),
+                nodesCpu.plus(other.nodesCpu),
+                clientAllocatedBytes + other.clientAllocatedBytes);
+    }
+
     double recordsPerSecond() {
         return records / seconds(wall);
     }

@@ -6,9 +6,12 @@ import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +31,9 @@ public final class Rights implements Callable<Integer> {
     private static final int SINGLE_RECORD_BYTES = 100;
 
     private static final int WARM_UP_ROUNDS = 5;
+    /// Of each cluster at each load in a round. A machine's speed changes within seconds: short turns meet the same.
+    private static final int TURNS = 4;
+
     private static final double LEAST = 0.97;
     private static final String PRODUCE = "produce";
     private static final String CONSUME = "consume";
@@ -89,31 +95,37 @@ public final class Rights implements Callable<Integer> {
     private void startAndMeasure(List<String> names, Figures figures) throws Exception {
         try (var contenders = Contenders.start(names, nodes, directory)) {
             for (var warmUp = 1; warmUp <= WARM_UP_ROUNDS; warmUp++) {
-                var topic = "rights-warm-up-" + warmUp;
-                contenders.each(
-                        "warm-up", (name, contender) -> measure(name, contender, topic, new Figures(names, "")));
+                round(contenders, warmUp, "rights-warm-up-" + warmUp, new Figures(names, ""));
             }
             for (var round = 1; round <= rounds; round++) {
-                var topic = "rights-" + round;
-                contenders.eachInRound(round, rounds, (name, contender) -> measure(name, contender, topic, figures));
+                System.err.printf("round %d of %d%n", round, rounds);
+                round(contenders, round, "rights-" + round, figures);
             }
         }
     }
 
-    private void measure(String name, Contender contender, String topic, Figures figures) throws Exception {
-        contender.createTopic(topic, partitions, nodes);
-        var workload = new Workload(contender, topic, recordBytes);
+    private void round(Contenders contenders, int round, String topic, Figures figures) throws Exception {
+        contenders.inTurn(round, (_, contender) -> contender.createTopic(topic, partitions, nodes));
         var full = new Writing("all", Compression.NONE, Duration.ofMillis(5), BATCH_BYTES, true);
-        add(figures, PRODUCE, name, workload.produce(full, records));
-        add(figures, CONSUME, name, workload.consume(records));
         var single = new Writing("all", Compression.NONE, Duration.ZERO, SMALLEST_BATCH_BYTES, true);
-        add(
-                figures,
+        var loads = new LinkedHashMap<String, Function<Contender, Measured>>();
+        loads.put(PRODUCE, one -> new Workload(one, topic, recordBytes).produce(full, records / TURNS));
+        loads.put(CONSUME, one -> new Workload(one, topic, recordBytes).consume(records / 2));
+        loads.put(
                 PRODUCE_EACH,
-                name,
-                new Workload(contender, topic, SINGLE_RECORD_BYTES).produce(single, singleRecords));
-        contender.deleteTopic(topic);
-        Folders.awaitGone(contender.nodes().folder(), topic);
+                one -> new Workload(one, topic, SINGLE_RECORD_BYTES).produce(single, singleRecords / TURNS));
+        for (var load : loads.entrySet()) {
+            var sums = new HashMap<String, Measured>();
+            for (var turn = 0; turn < TURNS; turn++) {
+                contenders.inTurn(
+                        round + turn, (name, one) -> sums.merge(name, load.getValue().apply(one), Measured::plus));
+            }
+            sums.forEach((name, sum) -> add(figures, load.getKey(), name, sum));
+        }
+        contenders.inTurn(round, (_, contender) -> {
+            contender.deleteTopic(topic);
+            Folders.awaitGone(contender.nodes().folder(), topic);
+        });
     }
 
     private static void add(Figures figures, String row, String name, Measured measured) {
