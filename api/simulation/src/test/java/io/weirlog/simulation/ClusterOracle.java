@@ -140,6 +140,16 @@ final class ClusterOracle {
         }
     }
 
+    /// To be called within the turn in which a broker has answered a request to delete records. A deletion
+    /// publishes no view, and what it did outlasts a broker that dies before anybody looks: a refusal may be on
+    /// its way to a reader, and the start of the log is the next life's watermark.
+    void deletionAnswered(SimLife life, TopicPartition id) {
+        if (life.isAlive()) {
+            look(life);
+            noteStarts(id);
+        }
+    }
+
     private void letGo(Copy copy) {
         var before = seen.remove(copy);
         if (before != null) {
