@@ -11,6 +11,10 @@ import java.util.Optional;
 
 /// Which replicas a leader wants in its in-sync set: those in it that keep up, and those that may join (R8).
 class InSyncRules {
+    /// One and a half ticks. Whatever happens between two ticks counts as of the earlier one, so a follower seems
+    /// to lag by a whole tick, which is a little over 500 ms, whenever a tick finds a record on its way to it.
+    private static final long LAG_MILLIS_MAX_LEAST = 750;
+
     private final InSyncSet inSync;
     private final Followers followers;
     private final Offset epochStart;
@@ -22,7 +26,7 @@ class InSyncRules {
         this.inSync = inSync;
         this.followers = followers;
         this.epochStart = epochStart;
-        this.lagMillisMax = lagMillisMax;
+        this.lagMillisMax = Math.max(lagMillisMax, LAG_MILLIS_MAX_LEAST);
     }
 
     List<Member> wanted(Offset highWatermark) {

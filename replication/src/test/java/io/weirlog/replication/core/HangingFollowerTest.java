@@ -18,7 +18,10 @@ class HangingFollowerTest {
     private static final BrokerId SELF = new BrokerId(1);
     private static final BrokerId FOLLOWER = new BrokerId(2);
     private static final StreamSession SESSION = new StreamSession(1);
-    private static final int LAG_MILLIS_MAX = 1_000;
+    /// The least that the configuration allows.
+    private static final int LAG_MILLIS_MAX = 500;
+    /// The host pauses for 500 ms between two ticks.
+    private static final long TICK_MILLIS = 501;
 
     private final PlainLog log = new PlainLog();
     private final LeaderPartition leader = new LeaderPartition(
@@ -50,8 +53,7 @@ class HangingFollowerTest {
         return new LeaderEvent.FollowerAcked(FOLLOWER, new FollowerMessage.Ack(SESSION, new Offset(end)));
     }
 
-    @Test
-    void leavesTheInSyncSetOnceAndComesBackWhenItHasCaughtUp() {
+    private void followToTheEnd() {
         leader.start();
         leader.step(new LeaderEvent.FollowerOpened(
                 FOLLOWER,
@@ -62,12 +64,31 @@ class HangingFollowerTest {
                         Optional.of(PlainLog.EPOCH),
                         log.end(),
                         Offset.ZERO)));
-        leader.step(acked(100));
-        log.end = 200;
+        leader.step(acked(log.end));
+    }
+
+    private void appendUpTo(long end) {
+        log.end = end;
         leader.step(new LeaderEvent.Appended());
-        assertEquals(List.of(List.of(SELF)), proposed(new LeaderEvent.Tick(2 * LAG_MILLIS_MAX)));
+    }
+
+    @Test
+    void leavesTheInSyncSetOnceAndComesBackWhenItHasCaughtUp() {
+        followToTheEnd();
+        appendUpTo(200);
+        assertEquals(List.of(List.of(SELF)), proposed(new LeaderEvent.Tick(2 * TICK_MILLIS)));
         assertEquals(List.of(), proposed(new LeaderEvent.MetadataChanged(metadata(1, List.of(SELF)))));
-        assertEquals(List.of(), proposed(new LeaderEvent.Tick(3 * LAG_MILLIS_MAX)));
+        assertEquals(List.of(), proposed(new LeaderEvent.Tick(3 * TICK_MILLIS)));
         assertEquals(List.of(List.of(SELF, FOLLOWER)), proposed(acked(200)));
+    }
+
+    @Test
+    void oneThatAnswersAtOnceStaysThoughEachTickFindsARecordInFlight() {
+        followToTheEnd();
+        for (var ticks = 1; ticks <= 5; ticks++) {
+            appendUpTo(log.end + 1);
+            assertEquals(List.of(), proposed(new LeaderEvent.Tick(ticks * TICK_MILLIS)));
+            assertEquals(List.of(), proposed(acked(log.end)));
+        }
     }
 }
