@@ -80,14 +80,14 @@ final class SimCommittedReaders {
         }
 
         private void take(SimLife life, ReadPort.Answer.Batches batches) {
-            cluster.oracle.look(life);
+            cluster.oracle.replicas.look(life);
             var bytes = batches.bytes();
             while (bytes.hasRemaining()) {
                 var batch = RecordBatch.of(bytes);
                 if (!batch.isControl() && !batches.aborted().has(batch)) {
                     LogContent.visit(batch, position, Long.MAX_VALUE, (offset, entry) -> {
-                        cluster.oracle.passedCommitted(id, position, offset);
-                        cluster.oracle.consumed(life, id, offset, entry);
+                        cluster.oracle.readers.passedCommitted(id, position, offset);
+                        cluster.oracle.readers.consumed(life, id, offset, entry);
                         ClusterOracle.check(
                                 cluster.transactions.isVisible(entry.value()) || cluster.oracle.isForgetful(id),
                                 "P3: %s shows a reader of committed records of p%s %s at %s, %s",
@@ -100,7 +100,7 @@ final class SimCommittedReaders {
                     });
                 }
                 if (batch.nextOffset() > position) {
-                    cluster.oracle.passedCommitted(id, position, batch.nextOffset());
+                    cluster.oracle.readers.passedCommitted(id, position, batch.nextOffset());
                     position = batch.nextOffset();
                 }
                 lastEpoch = OptionalInt.of(batch.leaderEpoch());

@@ -160,7 +160,7 @@ final class SimConsumers {
                             record.timestampMillis().orElseThrow(),
                             key == null ? 0 : ByteBuffer.wrap(key).getInt(),
                             record.value() == null);
-                    cluster.oracle.consumed(id, record.offset(), entry);
+                    cluster.oracle.readers.consumed(id, record.offset(), entry);
                 });
             } catch (MalformedBatchException e) {
                 throw new ClusterOracle.Violation("consumer: a batch cannot be read: " + e.getMessage());
@@ -170,7 +170,7 @@ final class SimConsumers {
         /// Only compaction leaves gaps.
         private void passed(long from, long to) {
             if (to > from && !cluster.plan.compacted()) {
-                cluster.oracle.skipped(id, from, to);
+                cluster.oracle.readers.skipped(id, from, to);
             }
         }
 
@@ -181,7 +181,7 @@ final class SimConsumers {
                 disconnect(); // It looks for another broker.
             } else if (!port.hasLeftBehind(problem)) {
                 world.count("consumer told: " + reason);
-                cluster.oracle.readerRefused(id, port.position(), problem);
+                cluster.oracle.readers.readerRefused(id, port.position(), problem);
                 port.seek(
                         reason == ErrorReason.ERROR_REASON_TRUNCATED
                                 ? Long.parseLong(problem.getMetadataOrThrow("end_offset"))

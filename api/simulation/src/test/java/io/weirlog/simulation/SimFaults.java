@@ -283,7 +283,7 @@ final class SimFaults {
         life.get().here(() -> {
             var _ = life.get().partitions().deleteRecords(partition, before).thenAccept(result -> {
                 world.count("deletion: " + result.getClass().getSimpleName());
-                cluster.oracle.deletionAnswered(life.get(), partition);
+                cluster.oracle.replicas.deletionAnswered(life.get(), partition);
                 if (result instanceof DeletionResult.OutOfRange refusal) {
                     throw new ClusterOracle.Violation(
                             "T1: " + life.get() + " refuses to delete before " + before + ": " + refusal);

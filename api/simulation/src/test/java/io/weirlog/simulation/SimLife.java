@@ -197,7 +197,7 @@ final class SimLife {
         }
         if (!over) {
             LoggedErrors.check();
-            cluster.oracle.look(this);
+            cluster.oracle.replicas.look(this);
         }
     }
 

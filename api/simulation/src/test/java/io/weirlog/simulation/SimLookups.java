@@ -45,7 +45,7 @@ final class SimLookups {
                     .thenAccept(leads -> {
                         if (leads && life.isAlive()) {
                             world.count("latest offset told");
-                            cluster.oracle.latestTold(life, id, answer, committed);
+                            cluster.oracle.readers.latestTold(life, id, answer, committed);
                         }
                     });
         });

@@ -108,7 +108,7 @@ final class SimMarkers {
             groupsEnds.add(new GroupsEnd(sent.partition(), marker.producerId(), marker.coordinatorEpoch()));
         }
         if (isFinal(outcome) && !isForGroups(sent)) {
-            cluster.oracle.markerAcknowledged(life, sent.partition(), sent.marker());
+            cluster.oracle.writers.markerAcknowledged(life, sent.partition(), sent.marker());
         }
     }
 

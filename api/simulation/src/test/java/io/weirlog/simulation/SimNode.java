@@ -235,7 +235,7 @@ final class SimNode {
         deferred.clear();
         disk = disk.recoverAs(mode, random.nextLong());
         diskIsFull = false;
-        cluster.oracle.gone(ended);
+        cluster.oracle.replicas.gone(ended);
         cluster.controller.gone(ended);
         cluster.network.nodeGone(number);
         cluster.nodeEnded(this);

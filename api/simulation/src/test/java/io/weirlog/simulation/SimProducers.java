@@ -251,7 +251,7 @@ final class SimProducers {
                     mayHaveGap = true;
                 } else {
                     world.count("batch surely not appended");
-                    cluster.oracle.notAppended(partition, each.batch());
+                    cluster.oracle.writers.notAppended(partition, each.batch());
                 }
             }
         }
@@ -289,14 +289,14 @@ final class SimProducers {
             return switch (result) {
                 case AppendResult.Appended appended -> {
                     if (acks == Acks.ALL) {
-                        cluster.oracle.acknowledged(life, partition, batch, Optional.of(appended.baseOffset()));
+                        cluster.oracle.writers.acknowledged(life, partition, batch, Optional.of(appended.baseOffset()));
                     }
                     yield Outcome.APPENDED;
                 }
                 case AppendResult.Repeated repeated -> {
                     world.count("repeated batch answered");
                     if (acks == Acks.ALL) {
-                        cluster.oracle.acknowledged(
+                        cluster.oracle.writers.acknowledged(
                                 life, partition, batch, repeated.first().map(AppendResult.First::baseOffset));
                     }
                     yield Outcome.APPENDED;
@@ -314,7 +314,7 @@ final class SimProducers {
             return switch (refusal) {
                 case AppendRefusal.UnknownProducer _ -> {
                     var committed = cluster.oracle.committedEnd(partition);
-                    ifItLeads(life, () -> cluster.oracle.producerForgotten(life, partition, batch, committed));
+                    ifItLeads(life, () -> cluster.oracle.writers.producerForgotten(life, partition, batch, committed));
                     yield Outcome.OUT_OF_SEQUENCE;
                 }
                 case AppendRefusal.NotLeader _,
@@ -326,7 +326,7 @@ final class SimProducers {
                 case AppendRefusal.OutOfOrderSequence outOfOrder -> {
                     // Whoever waits for each answer has sent nothing that could be missing.
                     if (inFlightMax == 1 && !mayHaveGap && epochSent == epoch) {
-                        ifItLeads(life, () -> cluster.oracle.sequenceRefused(life, partition, outOfOrder));
+                        ifItLeads(life, () -> cluster.oracle.writers.sequenceRefused(life, partition, outOfOrder));
                     }
                     yield Outcome.OUT_OF_SEQUENCE;
                 }

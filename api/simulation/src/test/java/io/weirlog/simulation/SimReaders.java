@@ -114,9 +114,9 @@ final class SimReaders {
                 var batch = RecordBatch.of(bytes);
                 LogContent.visit(batch, position, Long.MAX_VALUE, (offset, entry) -> {
                     if (offset > position && !cluster.plan.compacted()) {
-                        cluster.oracle.skipped(id, position, offset);
+                        cluster.oracle.readers.skipped(id, position, offset);
                     }
-                    cluster.oracle.consumed(life, id, offset, entry);
+                    cluster.oracle.readers.consumed(life, id, offset, entry);
                     position = offset + 1;
                 });
                 // What compaction took away counts as read.
@@ -133,7 +133,7 @@ final class SimReaders {
             if (problem.getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
                     || problem.getReason() == ErrorReason.ERROR_REASON_TRUNCATED) {
                 world.count("reader told: " + problem.getReason());
-                cluster.oracle.readerRefused(id, position, problem);
+                cluster.oracle.readers.readerRefused(id, position, problem);
                 // What was deleted is skipped; what an unclean election gave up is read anew.
                 position = problem.getReason() == ErrorReason.ERROR_REASON_TRUNCATED
                         ? Long.parseLong(problem.getMetadataOrThrow("end_offset"))

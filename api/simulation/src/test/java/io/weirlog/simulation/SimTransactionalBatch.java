@@ -89,7 +89,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
     private CompletableFuture<Result<Boolean>> judge(SimLife life, AppendResult result) {
         return switch (result) {
             case AppendResult.Appended appended -> {
-                cluster.oracle.acknowledged(life, partition, content, Optional.of(appended.baseOffset()));
+                cluster.oracle.writers.acknowledged(life, partition, content, Optional.of(appended.baseOffset()));
                 yield CompletableFuture.completedFuture(new Result.Done<>(true));
             }
             case AppendResult.Repeated _ -> CompletableFuture.completedFuture(new Result.Done<>(true));

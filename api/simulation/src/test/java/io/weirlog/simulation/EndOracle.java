@@ -1,0 +1,155 @@
+package io.weirlog.simulation;
+
+import static io.weirlog.simulation.ClusterOracle.check;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.PartitionView;
+import io.weirlog.simulation.ClusterOracle.Violation;
+import io.weirlog.simulation.LogContent.Entry;
+import io.weirlog.simulation.ReplicaOracle.Copy;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Checks a partition at the end of a run: it comes to rest, and its replicas hold what was committed.
+final class EndOracle {
+    private final ClusterSim cluster;
+
+    EndOracle(ClusterSim cluster) {
+        this.cluster = cluster;
+    }
+
+    private PartitionTruth truth(TopicPartition id) {
+        return cluster.oracle.truth(id);
+    }
+
+    /// Why the cluster is not at rest; empty if it is.
+    Optional<String> unrest(TopicPartition id) {
+        var image = cluster.latestPartition(id);
+        if (image.leader().isEmpty()) {
+            return Optional.of("no leader of " + id.partition() + ": " + image);
+        }
+        if (image.reassignment().isPresent()) {
+            return Optional.of("replicas are moving: " + image);
+        }
+        if (image.inSyncReplicas().size() < image.replicas().size()) {
+            return Optional.of("not all are in sync: " + image);
+        }
+        var leaderLife = cluster.node(image.leader().get().value()).life();
+        if (leaderLife.isEmpty()
+                || !(leaderLife.get().view(id).orElse(null) instanceof PartitionView.Leading leading)) {
+            return Optional.of("broker " + image.leader().get() + " does not lead: " + image);
+        }
+        var start = leading.log().logStartOffset();
+        var end = leading.log().logEndOffset();
+        if (!leading.highWatermark().equals(end)) {
+            return Optional.of("the watermark of the leader of " + id.partition() + " is " + leading.highWatermark()
+                    + ", its log ends at " + end);
+        }
+        for (var node : cluster.nodes()) {
+            if (!image.replicas().contains(node.id())
+                    && node.life().flatMap(life -> life.view(id)).isPresent()) {
+                return Optional.of("broker " + node.id() + " keeps " + id.partition() + ", which was moved away");
+            }
+        }
+        for (var replica : image.replicas()) {
+            if (replica.equals(image.leader().get())) {
+                continue;
+            }
+            var view = cluster.node(replica.value()).life().flatMap(life -> life.view(id));
+            if (!(view.orElse(null) instanceof PartitionView.Following following)) {
+                return Optional.of("broker " + replica + " does not follow " + id.partition() + ": " + view);
+            }
+            var log = following.log();
+            if (!log.logEndOffset().equals(end) || !following.highWatermark().equals(end)) {
+                return Optional.of("broker " + replica + " follows " + id.partition() + " to " + log.logEndOffset()
+                        + " with watermark " + following.highWatermark() + ", its leader ends at " + end);
+            }
+            if (log.logStartOffset().isBefore(start)) {
+                return Optional.of("broker " + replica + " still has what was deleted: it begins at "
+                        + log.logStartOffset() + ", its leader at " + start);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// All replicas hold the same, and all that was acknowledged.
+    void checkEnd(TopicPartition id) {
+        var truth = truth(id);
+        for (var replica : cluster.latestPartition(id).replicas()) {
+            var life = cluster.node(replica.value()).life().orElseThrow();
+            var copy = new Copy(life, id);
+            var log = switch (life.view(id).orElseThrow()) {
+                case PartitionView.Leading leading -> leading.log();
+                case PartitionView.Following following -> following.log();
+                case PartitionView other -> throw new Violation(copy + " is " + other);
+            };
+            check(
+                    truth.committed.size() == log.logEndOffset().value(),
+                    "R1: %s ends at %s, committed are %s",
+                    copy,
+                    log.logEndOffset(),
+                    truth.committed.size());
+            cluster.oracle.replicas.compareAll(copy, log);
+            if (cluster.plan.compacted()) {
+                checkKeys(
+                        copy, log, truth, entry -> !entry.isMarker() && !cluster.transactions.isAborted(entry.value()));
+            }
+            if (!truth.hadUncleanElection()) {
+                EpochCheck.check(copy, log, truth.committed);
+            }
+        }
+        truth.acknowledged.forEach((value, offset) -> check(
+                truth.mayHold(offset, value),
+                "lost: %s was acknowledged at %s, there is %s",
+                value,
+                offset,
+                truth.committed.get(Math.toIntExact(offset))));
+        truth.committed.forEach(entry -> check(
+                !truth.notAppended.contains(entry.value()),
+                "%s is committed, and its writer was told that it is not in the log",
+                entry));
+        checkOrder(truth, cluster.producers.idempotentValues(id.partition()));
+    }
+
+    /// C1, C3: the latest record of each key is there, and what a tombstone deleted does not come back.
+    ///
+    /// @param counts whether a record replaces others of its key
+    private static void checkKeys(Copy copy, PartitionLog log, PartitionTruth truth, Predicate<Entry> counts) {
+        var expected = new TreeMap<Integer, Entry>();
+        var start = log.logStartOffset().value();
+        for (var offset = (int) start; offset < truth.committed.size(); offset++) {
+            var entry = truth.committed.get(offset);
+            if (counts.test(entry)) {
+                expected.put(entry.key(), entry);
+            }
+        }
+        var found = new TreeMap<Integer, Entry>();
+        ReplicaOracle.forEach(copy, log, start, truth.committed.size(), (offset, entry) -> {
+            if (counts.test(entry)) {
+                found.put(entry.key(), entry);
+            }
+        });
+        expected.forEach((key, latest) -> {
+            var has = found.get(key);
+            check(
+                    latest.equals(has) || (has == null && latest.deletes()),
+                    "C1: the latest of key %s on %s is %s instead of %s",
+                    key,
+                    copy,
+                    String.valueOf(has),
+                    latest);
+        });
+    }
+
+    private void checkOrder(PartitionTruth truth, Map<Long, Long> producerOfValue) {
+        // A producer of which nothing is left in the log is not known any more.
+        var from = Math.min(Math.toIntExact(truth.deletedUpTo), truth.committed.size());
+        OrderCheck.check(
+                truth.committed.subList(from, truth.committed.size()),
+                producerOfValue,
+                cluster.transactions::transactionOf);
+    }
+}

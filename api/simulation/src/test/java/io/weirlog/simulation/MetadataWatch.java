@@ -1,0 +1,87 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.core.MetadataState;
+import java.util.Arrays;
+import java.util.List;
+
+/// Takes each change of the metadata to the oracle and, some time later, to the brokers.
+final class MetadataWatch {
+    private static final int CHANGES_PER_SECOND_MAX = 60;
+
+    private final ClusterSim cluster;
+    private final SimWorld world;
+    private final int[] changes;
+    private long changedSecond;
+
+    MetadataWatch(ClusterSim cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.changes = new int[cluster.plan.partitions()];
+    }
+
+    void committed(MetadataState state, List<MetadataEvent> events) {
+        for (var event : events) {
+            if (event instanceof MetadataEvent.PartitionChanged change
+                    && change.topicId().equals(ClusterSim.TOPIC)) {
+                var partition = change.partition();
+                checkPace(partition.partition());
+                change.election().ifPresent(election -> {
+                    world.count("election: " + election.reason().name());
+                    if (isOfEligibleReplica(partition)) {
+                        world.count("election of an eligible replica outside of the in-sync set");
+                    }
+                    if (!election.clean()) {
+                        cluster.oracle.replicas.uncleanElection(
+                                new TopicPartition(ClusterSim.TOPIC, partition.partition()), partition.leaderEpoch());
+                    }
+                });
+                if (!partition.eligibleLeaderReplicas().isEmpty()) {
+                    world.count("eligible replicas outside of the in-sync set");
+                }
+                if (partition.leader().isEmpty()) {
+                    world.count("no leader");
+                }
+            }
+        }
+        if (state.topics().byId(ClusterSim.TOPIC).isPresent()) {
+            cluster.partitionIds().forEach(cluster.oracle.replicas::checkInSync);
+        }
+        var position = cluster.metadata.length() - 1;
+        for (var node : cluster.nodes()) {
+            node.life()
+                    .ifPresent(life -> life.after(500 + cluster.faults.metadataDelayMicros(), () -> {
+                        if (cluster.network.reachesController(node.number())) {
+                            life.feed().reached(position);
+                        }
+                    }));
+        }
+    }
+
+    /// Whoever fails leaves the in-sync set once.
+    private void checkPace(int partition) {
+        var now = world.nowMicros() / 1_000_000;
+        if (now != changedSecond) {
+            Arrays.fill(changes, 0);
+            changedSecond = now;
+        }
+        changes[partition]++;
+        ClusterOracle.check(
+                changes[partition] <= CHANGES_PER_SECOND_MAX,
+                "liveness: p%s has changed %s times within a second",
+                partition,
+                changes[partition]);
+    }
+
+    private boolean isOfEligibleReplica(PartitionImage after) {
+        var before = cluster.metadata.before()
+                .topics()
+                .byId(ClusterSim.TOPIC)
+                .orElseThrow()
+                .partitions()
+                .get(after.partition());
+        return after.leader().filter(before.eligibleLeaderReplicas()::contains).isPresent();
+    }
+}

@@ -1,0 +1,43 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.simulation.LogContent.Entry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What is true of one partition.
+final class PartitionTruth {
+    final ArrayList<Entry> committed = new ArrayList<>();
+    final Map<Integer, String> leaders = new HashMap<>();
+    /// By value, the offset that was told.
+    final TreeMap<Long, Long> acknowledged = new TreeMap<>();
+    /// Values whose writers were told that they are not in the log, and never will be.
+    final Set<Long> notAppended = new HashSet<>();
+    final AcknowledgedMarkers markers = new AcknowledgedMarkers();
+    /// Of the last unclean election: what older leaders say does not count any more.
+    int uncleanEpoch = -1;
+    boolean uncleanTakenOver = true;
+    long deletedUpTo;
+    /// Of the last leader whose end nobody saw: its log failed, or its broker let the partition go. In the same
+    /// event its watermark may have risen, and then only its followers tell.
+    int silencedEpoch = -1;
+
+    boolean hadUncleanElection() {
+        return uncleanEpoch >= 0;
+    }
+
+    /// Whether an unclean election has overruled the leader of that epoch: what it says no longer counts.
+    boolean isOverruled(LeaderEpoch epoch) {
+        return !uncleanTakenOver || epoch.value() < uncleanEpoch;
+    }
+
+    /// Whether the record that was committed at that offset has this value, or nobody knows what it has.
+    boolean mayHold(long offset, long value) {
+        var entry = committed.get(Math.toIntExact(offset));
+        return entry.value() == value || entry.equals(Entry.UNKNOWN);
+    }
+}

@@ -1,0 +1,366 @@
+package io.weirlog.simulation;
+
+import static io.weirlog.simulation.ClusterOracle.check;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.PartitionView;
+import io.weirlog.simulation.LogContent.Entry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// Learns from the watermarks of leaders what is committed, and checks the logs and watermarks of all replicas
+/// against it.
+final class ReplicaOracle {
+    private final ClusterSim cluster;
+    private final Map<Copy, Seen> seen = new HashMap<>();
+
+    /// A partition in one life of a broker.
+    record Copy(SimLife life, TopicPartition id) {
+        @Override
+        public String toString() {
+            return life + "/p" + id.partition();
+        }
+    }
+
+    /// What was found when a copy was looked at last.
+    private static final class Seen {
+        PartitionView view = new PartitionView.Opening();
+        /// Up to where its log has been compared, and how long the log was then: one that was cut is compared anew.
+        long compared;
+        long end;
+    }
+
+    ReplicaOracle(ClusterSim cluster) {
+        this.cluster = cluster;
+    }
+
+    private PartitionTruth truth(TopicPartition id) {
+        return cluster.oracle.truth(id);
+    }
+
+    /// To be called after everything that a broker does.
+    void look(SimLife life) {
+        for (var id : cluster.partitionIds()) {
+            var view = life.view(id);
+            var wasCut = life.wasCut(id, view);
+            // Hardly any event changes anything here.
+            if (life.isNews(id, view)) {
+                var copy = new Copy(life, id);
+                view.ifPresentOrElse(news -> look(copy, news), () -> letGo(copy));
+            }
+            if (wasCut) {
+                checkInSync(id);
+            }
+        }
+    }
+
+    /// To be called within the turn in which a broker has answered a request to delete records. A deletion
+    /// publishes no view, and what it did outlasts a broker that dies before anybody looks: a refusal may be on
+    /// its way to a reader, and the start of the log is the next life's watermark.
+    void deletionAnswered(SimLife life, TopicPartition id) {
+        if (life.isAlive()) {
+            look(life);
+            cluster.oracle.noteStarts(id);
+        }
+    }
+
+    private void letGo(Copy copy) {
+        var before = seen.remove(copy);
+        if (before != null) {
+            noteSilence(copy, before.view);
+        }
+    }
+
+    private void noteSilence(Copy copy, PartitionView former) {
+        if (former instanceof PartitionView.Leading leading) {
+            truth(copy.id()).silencedEpoch = leading.epoch().value();
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Another view is another object.
+    private void look(Copy copy, PartitionView view) {
+        var before = seen.computeIfAbsent(copy, first -> new Seen());
+        if (before.view == view) {
+            return;
+        }
+        var former = before.view;
+        before.view = view;
+        switch (view) {
+            case PartitionView.Leading leading -> {
+                noteEnd(before, leading.log());
+                if (!(former instanceof PartitionView.Leading same)
+                        || !same.epoch().equals(leading.epoch())) {
+                    leads(copy, leading);
+                }
+                leaderWatermark(copy, leading.epoch(), leading.log(), leading.highWatermark());
+            }
+            case PartitionView.Following following -> {
+                noteEnd(before, following.log());
+                if (former instanceof PartitionView.Leading leading) {
+                    // Its last steps as a leader may belong to the same event.
+                    leaderWatermark(copy, leading.epoch(), following.log(), following.highWatermark());
+                }
+                followerWatermark(copy, former, following);
+                if (former instanceof PartitionView.Opening) {
+                    checkInSync(copy.id());
+                }
+            }
+            case PartitionView.Failed(var message) -> {
+                cluster.world.count("partition out of service");
+                noteSilence(copy, former);
+                check(
+                        !copy.life().isAlive()
+                                || !(message.startsWith("contradicts itself") || message.startsWith("failed: ")),
+                        "%s: %s",
+                        copy,
+                        message);
+            }
+            case PartitionView.Opening _, PartitionView.Closed _ -> {}
+        }
+    }
+
+    private static void noteEnd(Seen before, PartitionLog log) {
+        var end = log.logEndOffset().value();
+        if (end < before.end) {
+            before.compared = Math.min(before.compared, end);
+        }
+        before.end = end;
+    }
+
+    void gone(SimLife life) {
+        cluster.partitionIds().forEach(id -> seen.remove(new Copy(life, id)));
+    }
+
+    void uncleanElection(TopicPartition id, LeaderEpoch epoch) {
+        cluster.world.count("unclean election");
+        var truth = truth(id);
+        truth.uncleanEpoch = epoch.value();
+        truth.uncleanTakenOver = false;
+    }
+
+    private void leads(Copy copy, PartitionView.Leading view) {
+        var truth = truth(copy.id());
+        var epoch = view.epoch();
+        var name = copy.life().toString();
+        cluster.world.say(() -> copy + " leads epoch " + epoch + " from "
+                + view.log().logEndOffset() + ", watermark " + view.highWatermark());
+        var other = truth.leaders.putIfAbsent(epoch.value(), name);
+        check(other == null || other.equals(name), "R3: %s and %s lead in epoch %s", other, name, epoch);
+        if (!truth.uncleanTakenOver && epoch.value() >= truth.uncleanEpoch) {
+            takeOver(copy, view.log(), truth);
+        }
+        // Who learns of an election late may have missed what the leaders after that have committed.
+        if (!cluster.latestPartition(copy.id()).leaderEpoch().isAfter(epoch)) {
+            checkComplete(copy, view.log(), epoch, "is elected");
+        }
+    }
+
+    /// An unclean election has given up what its leader does not have.
+    private void takeOver(Copy copy, PartitionLog log, PartitionTruth truth) {
+        truth.uncleanTakenOver = true;
+        var agreed = commonPrefix(copy, log, truth);
+        while (truth.committed.size() > agreed) {
+            truth.committed.removeLast();
+        }
+        // What its log no longer has may never have been committed to anybody else, or may have been another
+        // record: its line is not the one that was committed so far. The batch that its log begins in goes to
+        // followers as a whole, and replicas of its line may still have those before.
+        var start = Math.toIntExact(log.logStartOffset().value());
+        Collections.fill(truth.committed.subList(0, Math.min(start, truth.committed.size())), Entry.UNKNOWN);
+        while (truth.committed.size() < start) {
+            truth.committed.add(Entry.UNKNOWN);
+        }
+        truth.acknowledged.values().removeIf(offset -> offset >= agreed);
+        seen.forEach((each, found) -> {
+            if (each.id().equals(copy.id())) {
+                found.compared = Math.min(found.compared, agreed);
+            }
+        });
+    }
+
+    private static long commonPrefix(Copy copy, PartitionLog log, PartitionTruth truth) {
+        var agreed = new long[] {log.logStartOffset().value()};
+        forEach(copy, log, agreed[0], truth.committed.size(), (offset, entry) -> {
+            if (offset == agreed[0] && truth.committed.get((int) offset).agreesWith(entry)) {
+                agreed[0]++;
+            }
+        });
+        return Math.min(agreed[0], truth.committed.size());
+    }
+
+    static void forEach(Copy copy, PartitionLog log, long from, long upTo, LogContent.Visitor visitor) {
+        var faults = copy.life().disk().faults();
+        faults.spare(true);
+        try {
+            var start = Math.max(from, log.logStartOffset().value());
+            LogContent.forEach(log, start, Math.min(upTo, log.logEndOffset().value()), visitor);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            faults.spare(false);
+        }
+    }
+
+    /// R2 for one replica that is to hold everything committed.
+    private void checkComplete(Copy copy, PartitionLog log, LeaderEpoch epoch, String why) {
+        var truth = truth(copy.id());
+        if (truth.isOverruled(epoch) || truth.committed.isEmpty()) {
+            return;
+        }
+        var end = log.logEndOffset().value();
+        check(
+                end >= truth.committed.size(),
+                "R2: %s %s but ends at %s before %s",
+                copy,
+                why,
+                end,
+                truth.committed.size());
+        forEach(
+                copy,
+                log,
+                truth.committed.size() - 1L,
+                truth.committed.size(),
+                (offset, entry) -> check(
+                        truth.committed.get((int) offset).agreesWith(entry),
+                        "R2: %s %s but has %s at %s instead of %s",
+                        copy,
+                        why,
+                        entry,
+                        offset,
+                        truth.committed.get((int) offset)));
+    }
+
+    private void leaderWatermark(Copy copy, LeaderEpoch epoch, PartitionLog log, Offset highWatermark) {
+        var truth = truth(copy.id());
+        if (truth.isOverruled(epoch)) {
+            return;
+        }
+        var end = highWatermark.value();
+        truth.deletedUpTo = Math.max(truth.deletedUpTo, log.logStartOffset().value());
+        compare(copy, log, truth, Math.min(end, truth.committed.size()));
+        commit(copy, log, truth, end);
+    }
+
+    private void commit(Copy copy, PartitionLog log, PartitionTruth truth, long end) {
+        if (end > truth.committed.size()) {
+            cluster.world.note("watermark", copy.life().number(), copy.id().partition(), end);
+            // Some may have been deleted in the same event.
+            while (truth.committed.size() < Math.min(end, log.logStartOffset().value())) {
+                truth.committed.add(Entry.UNKNOWN);
+            }
+            forEach(copy, log, truth.committed.size(), end, (offset, entry) -> {
+                check(offset == truth.committed.size(), "R1: a gap at %s", truth.committed.size());
+                truth.committed.add(entry);
+            });
+            check(truth.committed.size() == end, "R7: %s announces %s without records", copy, end);
+            seenOf(copy).compared = end;
+            checkInSync(copy.id());
+        }
+    }
+
+    private Seen seenOf(Copy copy) {
+        return seen.computeIfAbsent(copy, first -> new Seen());
+    }
+
+    /// R2 for all that could be elected cleanly.
+    void checkInSync(TopicPartition id) {
+        var brokers = cluster.metadata.latest().brokers();
+        var image = cluster.latestPartition(id);
+        for (var replica : image.replicas()) {
+            var eligible = image.inSyncReplicas().contains(replica)
+                    || image.eligibleLeaderReplicas().contains(replica);
+            var life = cluster.node(replica.value()).life();
+            var broker = Optional.ofNullable(brokers.get(replica));
+            if (!eligible || life.isEmpty() || !life.get().epoch().equals(broker.map(found -> found.epoch()))) {
+                continue;
+            }
+            switch (life.get().view(id).orElse(new PartitionView.Closed())) {
+                case PartitionView.Leading(var epoch, var _, var _, var log) ->
+                    checkComplete(new Copy(life.get(), id), log, epoch, "is in sync or eligible");
+                case PartitionView.Following(var _, var epoch, var _, var log) ->
+                    checkComplete(new Copy(life.get(), id), log, epoch, "is in sync or eligible");
+                case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> {}
+            }
+        }
+    }
+
+    /// Whether the replica has led since, and only in the event that ends now: its metadata came late, several
+    /// changes at once. Only it can tell what it has committed then.
+    private boolean hasLedMeanwhile(Copy copy, PartitionView former, PartitionView.Following view) {
+        var since = switch (former) {
+            case PartitionView.Leading leading -> leading.epoch().value();
+            // It may know the epoch that it is to lead in.
+            case PartitionView.Following following -> following.epoch().value() - 1;
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> -1;
+        };
+        return IntStream.range(0, cluster.metadata.length())
+                .mapToObj(cluster.metadata::at)
+                .filter(state -> Optional.ofNullable(
+                                state.brokers().get(copy.life().id()))
+                        .filter(broker ->
+                                broker.incarnation().equals(copy.life().incarnation()))
+                        .isPresent())
+                .flatMap(state -> state.topics().byId(copy.id().topicId()).stream())
+                .map(topic -> topic.partitions().get(copy.id().partition()))
+                .anyMatch(image -> image.leader().equals(Optional.of(copy.life().id()))
+                        && image.leaderEpoch().value() > since
+                        && !image.leaderEpoch().isAfter(view.epoch()));
+    }
+
+    private void followerWatermark(Copy copy, PartitionView former, PartitionView.Following view) {
+        var truth = truth(copy.id());
+        var end = view.highWatermark();
+        // What an unclean election has given up a follower holds until divergence has been dealt with.
+        if (truth.uncleanEpoch >= 0) {
+            return;
+        }
+        if (truth.silencedEpoch == view.epoch().value()
+                || (end.value() > truth.committed.size() && hasLedMeanwhile(copy, former, view))) {
+            commit(copy, view.log(), truth, end.value());
+        }
+        check(end.value() <= truth.committed.size(), "R7: %s follows to watermark %s, nobody announced it", copy, end);
+        check(
+                !end.isAfter(view.log().logEndOffset()),
+                "R7: the watermark %s of %s is outside of its log, which ends at %s",
+                end,
+                copy,
+                view.log().logEndOffset());
+        compare(copy, view.log(), truth, Math.min(end.value(), truth.committed.size()));
+    }
+
+    /// R1.
+    private void compare(Copy copy, PartitionLog log, PartitionTruth truth, long upTo) {
+        var found = seenOf(copy);
+        if (upTo <= found.compared) {
+            return;
+        }
+        forEach(
+                copy,
+                log,
+                found.compared,
+                upTo,
+                (offset, entry) -> check(
+                        truth.committed.get((int) offset).agreesWith(entry),
+                        "R1: %s has %s at %s below its watermark, committed was %s",
+                        copy,
+                        entry,
+                        offset,
+                        truth.committed.get((int) offset)));
+        found.compared = upTo;
+    }
+
+    /// R1 for the whole log, whatever was compared before.
+    void compareAll(Copy copy, PartitionLog log) {
+        var truth = truth(copy.id());
+        seenOf(copy).compared = 0;
+        compare(copy, log, truth, truth.committed.size());
+    }
+}

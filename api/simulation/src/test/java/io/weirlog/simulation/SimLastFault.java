@@ -1,0 +1,107 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Durability;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.core.MetadataCommand;
+import io.weirlog.metadata.core.MetadataEvent;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+
+/// The fault that some runs end with: all brokers die at once.
+final class SimLastFault {
+    private final ClusterSim cluster;
+    private final SimPlan plan;
+    private final SimWorld world;
+    private final SimMetadata metadata;
+
+    SimLastFault(ClusterSim cluster) {
+        this.cluster = cluster;
+        this.plan = cluster.plan;
+        this.world = cluster.world;
+        this.metadata = cluster.metadata;
+    }
+
+    /// All end at the same moment, and some do not come back for a while. The others have what was acknowledged, as
+    /// long as one of them was in sync.
+    void endAllAndMissSome(SimPlan.LastFault fault) {
+        var random = world.random("last fault");
+        var nodes = cluster.nodes();
+        var missing = new ArrayList<>(nodes);
+        Collections.shuffle(missing, random);
+        missing.subList(random.nextInt(3) > 0 ? 1 : 1 + random.nextInt(nodes.size() - 1), nodes.size())
+                .clear();
+        var inSync = new HashMap<TopicPartition, List<BrokerId>>();
+        cluster.partitionIds().forEach(id -> inSync.put(id, cluster.latestPartition(id).inSyncReplicas()));
+        world.say(() -> "all end: " + fault + ", without " + missing + " for a while; in sync are " + inSync);
+        world.count("all end: " + fault);
+        // Without a leader, these are not taken for complete: a partition waits for the others.
+        var doubtful = nodes.stream()
+                .filter(node -> plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
+                .map(SimNode::id)
+                .toList();
+        var underWay = metadata.underWay();
+        var position = metadata.length();
+        missing.forEach(node -> node.stayAway(true));
+        nodes.forEach(fault == SimPlan.LastFault.KILL ? SimNode::kill : SimNode::crash);
+        cluster.runFor(10_000_000);
+        lateElections(underWay, position)
+                .forEach(image -> inSync.computeIfPresent(
+                        new TopicPartition(ClusterSim.TOPIC, image.partition()),
+                        (_, members) -> stillComplete(members, image)));
+        var lost = missing.stream().map(SimNode::id).toList();
+        // What only the page cache had is there as long as the machine goes on.
+        if (fault == SimPlan.LastFault.KILL || plan.durability() == Durability.FSYNC) {
+            inSync.forEach((id, members) -> ClusterOracle.check(
+                    cluster.latestPartition(id).leader().isPresent()
+                            || members.stream().allMatch(it -> lost.contains(it) || doubtful.contains(it)),
+                    "liveness: without %s nobody leads p%s, of which %s had everything, %s perhaps not: %s",
+                    missing,
+                    id.partition(),
+                    members,
+                    doubtful,
+                    cluster.latestPartition(id)));
+        }
+        if (fault == SimPlan.LastFault.CRASH_AND_WIPE) {
+            cluster.wiped();
+            missing.getFirst().wipe();
+        }
+        missing.forEach(node -> {
+            node.stayAway(false);
+            node.start();
+        });
+        cluster.runFor(2_000_000);
+    }
+
+    /// A command that puts a broker into service may reach the log after the broker's death, and elect it. No
+    /// controller can tell then that it has acknowledged nothing alone (R2).
+    ///
+    /// @param underWay when the brokers died: a command that was proposed later is no excuse
+    /// @param from the first position of the log after that
+    private List<PartitionImage> lateElections(List<MetadataCommand> underWay, int from) {
+        var elected = new ArrayList<PartitionImage>();
+        for (var position = from; position < metadata.length(); position++) {
+            if (metadata.commandOf(position) instanceof MetadataCommand.UnfenceBroker late && underWay.contains(late)) {
+                for (var event : metadata.eventsOf(position)) {
+                    if (event instanceof MetadataEvent.PartitionChanged change
+                            && change.topicId().equals(ClusterSim.TOPIC)
+                            && change.partition().leader().equals(Optional.of(late.brokerId()))) {
+                        elected.add(change.partition());
+                    }
+                }
+            }
+        }
+        return elected;
+    }
+
+    private static List<BrokerId> stillComplete(List<BrokerId> members, PartitionImage image) {
+        return members.stream()
+                .filter(member -> image.inSyncReplicas().contains(member)
+                        || image.eligibleLeaderReplicas().contains(member))
+                .toList();
+    }
+}

@@ -1,0 +1,122 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.replication.PartitionView;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// Brings the cluster to rest once the faults are over, and checks that it stays at rest.
+final class SimRest {
+    private static final long REST_MICROS = 60_000_000;
+    private static final long STILL_MICROS = 5_000_000;
+
+    private final ClusterSim cluster;
+    private final SimPlan plan;
+    private final SimWorld world;
+    private final SimMetadata metadata;
+
+    SimRest(ClusterSim cluster) {
+        this.cluster = cluster;
+        this.plan = cluster.plan;
+        this.world = cluster.world;
+        this.metadata = cluster.metadata;
+    }
+
+    /// What an operator does. Whoever waits for room comes back without help.
+    void restartWhereDisksFailed() {
+        cluster.nodes().stream().filter(this::hasFailedDisk).forEach(node -> {
+            world.count("node restarted by its operator");
+            node.kill();
+        });
+        world.after(5_000_000, this::restartWhereDisksFailed);
+    }
+
+    private boolean hasFailedDisk(SimNode node) {
+        return node.life().stream()
+                .flatMap(life -> MetadataImage.of(metadata.latest()).topics().stream()
+                        .flatMap(topic -> IntStream.range(0, topic.partitions().size())
+                                .mapToObj(number -> life.view(new TopicPartition(topic.id(), number)))))
+                .anyMatch(view ->
+                        view.orElse(null) instanceof PartitionView.Failed(var message) && !message.contains("room"));
+    }
+
+    /// Where nobody wants anything and nothing fails, nobody proposes, connects or tries again.
+    void checkThatNothingGoesOn() {
+        // A replica that knew of a new leader before the leader did was refused. If it comes again too late, it
+        // leaves the in-sync set for a moment.
+        cluster.runFor(plan.lagMillis() * 1000 + 500_000);
+        awaitRest();
+        var commands = metadata.proposals();
+        var connections = cluster.network.opened();
+        cluster.runFor(STILL_MICROS);
+        ClusterOracle.check(
+                metadata.proposals() == commands,
+                "liveness: %s commands to the controller while nothing happens",
+                metadata.proposals() - commands);
+        ClusterOracle.check(
+                cluster.network.opened() == connections,
+                "liveness: %s new connections while nothing happens",
+                cluster.network.opened() - connections);
+    }
+
+    void awaitRest() {
+        var untilMicros = world.nowMicros() + REST_MICROS;
+        var unrest = unrest();
+        while (unrest.isPresent()) {
+            var step = Math.min(untilMicros, world.nowMicros() + 200_000);
+            while (world.runNext(step)) {}
+            unrest = unrest();
+            if (unrest.isPresent() && world.nowMicros() >= untilMicros) {
+                throw new ClusterOracle.Violation("liveness: no rest after 60 s of peace: " + unrest.get());
+            }
+        }
+    }
+
+    private Optional<String> unrest() {
+        if (world.nowMicros() < plan.calmMicros() + 3_000_000) {
+            return Optional.of("it has just begun");
+        }
+        if (!metadata.isSettled()) {
+            return Optional.of("commands are on their way to the metadata");
+        }
+        // A command of the time of faults may have come a moment ago, and have taken a broker out of service.
+        var out = cluster.nodes().stream()
+                .filter(node -> node.life().filter(this::isInService).isEmpty())
+                .findFirst();
+        if (out.isPresent()) {
+            return Optional.of(out.get() + " is not in service");
+        }
+        if (cluster.nodes().stream().anyMatch(this::hasFailedDisk)) {
+            return Optional.of("a node has to be restarted by its operator");
+        }
+        if (!cluster.producers.areIdle() && !anyLeftWithoutReplicas()) {
+            return Optional.of("clients wait");
+        }
+        for (var id : cluster.partitionIds()) {
+            var unrest = cluster.isLeftWithoutReplicas(id)
+                    ? Optional.<String>empty()
+                    : cluster.oracle.end.unrest(id).or(() -> cluster.consumers.unrest(id));
+            if (unrest.isPresent()) {
+                return unrest;
+            }
+        }
+        return cluster.groups.unrest()
+                .or(cluster.transactions::unrestOfTopic)
+                .or(cluster.transactions::unrest)
+                .or(cluster.committedReaders::unrest);
+    }
+
+    private boolean isInService(SimLife life) {
+        var registered = Optional.ofNullable(metadata.latest().brokers().get(life.id()));
+        return registered
+                        .filter(broker -> !broker.fenced())
+                        .map(broker -> broker.epoch())
+                        .equals(life.epoch())
+                && life.epoch().isPresent();
+    }
+
+    private boolean anyLeftWithoutReplicas() {
+        return cluster.partitionIds().stream().anyMatch(cluster::isLeftWithoutReplicas);
+    }
+}

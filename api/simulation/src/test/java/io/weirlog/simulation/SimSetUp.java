@@ -1,0 +1,73 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.core.MetadataCommand;
+import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.core.TopicConfigs;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/// Writes the metadata that a run begins with: brokers, the feature level and topics.
+final class SimSetUp {
+    private final ClusterSim cluster;
+    private final SimPlan plan;
+    private final SimMetadata metadata;
+
+    SimSetUp(ClusterSim cluster) {
+        this.cluster = cluster;
+        this.plan = cluster.plan;
+        this.metadata = cluster.metadata;
+    }
+
+    void setUp() {
+        for (var node : cluster.nodes()) {
+            var register = new MetadataCommand.RegisterBroker(
+                    metadata.newRequest(),
+                    node.id(),
+                    new UUID(node.number(), 0),
+                    Optional.empty(),
+                    Map.of("client", new Endpoint("n" + node.number(), 7171)),
+                    false,
+                    Optional.empty(),
+                    node.directories(),
+                    FeatureRange.SUPPORTED,
+                    Optional.of(node.bootId()));
+            if (metadata.setUp(register) instanceof MetadataReply.BrokerRegistered(BrokerEpoch epoch, var index)) {
+                node.knownAs(epoch);
+            }
+        }
+        metadata.setUp(new MetadataCommand.FinalizeFeatureLevel(metadata.newRequest(), FeatureRange.SUPPORTED.max()));
+        ClusterOracle.check(
+                metadata.latest().featureLevel() == FeatureRange.SUPPORTED.max(),
+                "the cluster stays at feature level %s",
+                metadata.latest().featureLevel());
+        var configs = new HashMap<String, String>();
+        configs.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(plan.inSyncMin()));
+        configs.put(TopicConfigs.DURABILITY, plan.durability().configValue());
+        configs.put(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE, Boolean.toString(plan.unclean()));
+        configs.put(TopicConfigs.SEGMENT_BYTES, "4096");
+        configs.put(TopicConfigs.SEGMENT_INDEX_BYTES, "400");
+        configs.put(TopicConfigs.INDEX_INTERVAL_BYTES, "200");
+        configs.put(TopicConfigs.FILE_DELETE_DELAY_MS, "0");
+        // The times of records are their numbers.
+        configs.put(TopicConfigs.RETENTION_MS, "-1");
+        if (plan.compacted()) {
+            configs.put(TopicConfigs.CLEANUP_POLICY, "compact");
+            configs.put(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO, "0.1");
+            configs.put(TopicConfigs.DELETE_RETENTION_MS, "300");
+        }
+        metadata.setUp(new MetadataCommand.CreateTopic(
+                metadata.newRequest(),
+                ClusterSim.TOPIC_NAME,
+                ClusterSim.TOPIC,
+                plan.partitions(),
+                plan.replicas(),
+                configs));
+        cluster.groups.setUp();
+        cluster.transactions.setUp();
+    }
+}
