@@ -51,7 +51,11 @@ final class BrokerDrainCommand implements Callable<Integer> {
         try (var client = bootstrap.client()) {
             if (cancel) {
                 client.admin().cancelDrain(broker);
-                print("broker " + id + " is in service", "in service");
+                if (client.admin().checkStop(broker).fenced()) {
+                    print("broker " + id + " is out of service until it runs and has caught up", "out of service");
+                } else {
+                    print("broker " + id + " is in service", "in service");
+                }
                 return ExitCode.OK;
             }
             // Said before: while it drains, it counts as stopped.

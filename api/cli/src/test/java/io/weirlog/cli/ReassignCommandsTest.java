@@ -142,6 +142,17 @@ class ReassignCommandsTest {
     }
 
     @Test
+    void aCancelledDrainDoesNotPutAStoppedBrokerIntoService() throws NodeStartException {
+        try (var _ = start(6)) {
+            done("broker drain 6");
+            assertEquals("broker 6 is in service", done("broker drain 6 --cancel"));
+            done("broker drain 6");
+        }
+        assertEquals("broker 6 is out of service until it runs and has caught up", done("broker drain 6 --cancel"));
+        assertEquals("broker 6 is forgotten", done("broker unregister 6"));
+    }
+
+    @Test
     void whatCannotBeIsToldAtOnce() {
         create("stays", 1, 3);
         for (var wrong : List.of(

@@ -212,7 +212,7 @@ public final class Admin {
         drain(broker, false);
     }
 
-    /// Calls a drain off: the broker is in service again.
+    /// Calls a drain off: the broker is in service again. One that is down returns to service when it is back.
     ///
     /// @throws WeirlogException `UNKNOWN_BROKER`
     public void cancelDrain(BrokerId broker) {

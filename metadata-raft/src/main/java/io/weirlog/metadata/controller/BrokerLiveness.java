@@ -33,6 +33,7 @@ import java.util.UUID;
 /// | no       |          | fenced              |          |                                             |
 /// | yes, now | serve    | fenced, caught up   | unfence  | fenced                                      |
 /// | yes      | serve    | fenced and draining |          | fenced: only its operator calls a drain off |
+/// | yes, now | serve    | cancel is deferred  | unfence  | as in the metadata                          |
 /// | yes      | serve    | in service          |          | in service                                  |
 /// | yes      | drain    | in service          | drain    | whether it may stop                         |
 /// | yes      | stop     | in service          | fence    |                                             |
@@ -141,6 +142,9 @@ public final class BrokerLiveness {
     private final Times times;
     private final TreeMap<BrokerId, Session> sessions = new TreeMap<>();
     private final Map<Long, BrokerId> streams = new HashMap<>();
+    /// The draining brokers whose drain was cancelled while they could not serve. The next controller does not
+    /// know them.
+    private final Map<BrokerId, BrokerEpoch> deferredCancels = new TreeMap<>();
     private boolean active;
     private long tickedAtMillis;
     /// Whether the last tick left the judgement to the next one.
@@ -193,6 +197,40 @@ public final class BrokerLiveness {
                 : Optional.empty();
     }
 
+    /// Whether an operator's cancel of a drain must stay out of the log: the command would also put a broker
+    /// into service that is dead, stopping or behind. This controller then proposes it once the broker can
+    /// serve. A new life of the broker does not need it.
+    public boolean defersCancel(MetadataImage image, BrokerId id, BrokerEpoch epoch, long nowMillis) {
+        var registered = image.broker(id).filter(broker -> broker.epoch().equals(epoch));
+        if (!active || registered.isEmpty() || canServe(registered.get(), nowMillis)) {
+            return false;
+        }
+        if (registered.get().draining()) {
+            deferredCancels.put(id, epoch);
+        }
+        return true;
+    }
+
+    /// An operator drains the broker again, which overrides a deferred cancel.
+    public void drainAsked(BrokerId id, BrokerEpoch epoch) {
+        deferredCancels.remove(id, epoch);
+    }
+
+    private boolean canServe(BrokerImage broker, long nowMillis) {
+        var session = sessions.get(broker.id());
+        if (session == null || !session.epoch.equals(broker.epoch())) {
+            return !broker.fenced();
+        }
+        if (broker.fenced()) {
+            return session.wish == Wish.SERVE
+                    && session.stream.isPresent()
+                    && !isSilent(session, nowMillis)
+                    && session.metadataIndex >= session.caughtUpIndex;
+        }
+        // Otherwise its fence may be on its way, and the cancel would undo it.
+        return session.wish != Wish.STOP && !isSilent(session, nowMillis);
+    }
+
     private void activate(MetadataImage image, long nowMillis, boolean takesOver) {
         deactivate();
         active = true;
@@ -213,6 +251,7 @@ public final class BrokerLiveness {
         patient = false;
         sessions.clear();
         streams.clear();
+        deferredCancels.clear();
     }
 
     private void heard(MetadataImage image, Event.Heard heard, List<Effect> effects) {
@@ -291,6 +330,7 @@ public final class BrokerLiveness {
         if (!active) {
             return;
         }
+        deferredCancels.entrySet().removeIf(cancel -> !isDraining(image, cancel.getKey(), cancel.getValue()));
         if (nowMillis - tickedAtMillis >= times.sessionMillis() / 2) {
             // Heartbeats of the time in which this process stood still are still to be read.
             sessions.values().forEach(session -> session.heardAtMillis = nowMillis);
@@ -320,6 +360,12 @@ public final class BrokerLiveness {
         }
         List.copyOf(sessions.entrySet())
                 .forEach(entry -> review(image, entry.getKey(), entry.getValue(), nowMillis, false, effects));
+    }
+
+    private static boolean isDraining(MetadataImage image, BrokerId id, BrokerEpoch epoch) {
+        return image.broker(id)
+                .filter(broker -> broker.epoch().equals(epoch) && broker.draining())
+                .isPresent();
     }
 
     /// With the first one whose time is over go all that have been silent for about as long: whatever ended them
@@ -381,10 +427,11 @@ public final class BrokerLiveness {
     }
 
     /// @param speaks only then is it taken into service: the time of one that has died may not be over
-    private static Optional<Step> wanted(BrokerImage broker, Session session, boolean speaks) {
+    private Optional<Step> wanted(BrokerImage broker, Session session, boolean speaks) {
+        boolean waits = broker.draining() ? broker.epoch().equals(deferredCancels.get(broker.id())) : broker.fenced();
         return switch (session.wish) {
             case SERVE ->
-                broker.fenced() && !broker.draining() && speaks && session.metadataIndex >= session.caughtUpIndex
+                waits && speaks && session.metadataIndex >= session.caughtUpIndex
                         ? Optional.of(Step.UNFENCE)
                         : Optional.empty();
             case DRAIN -> broker.fenced() || broker.draining() ? Optional.empty() : Optional.of(Step.DRAIN);

@@ -124,7 +124,7 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     /// Makes one attempt to get a command into the log. A registration that would take a living broker's place is
-    /// refused before.
+    /// refused before. The cancel of a drain is deferred if the broker cannot serve.
     @Override
     public CompletableFuture<Submission> submit(byte[] command) {
         MetadataCommand decoded;
@@ -138,18 +138,42 @@ public final class Controller implements Submitter, AutoCloseable {
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(new Submission.Answered(refusal.get()));
         }
-        if (!(decoded instanceof MetadataCommand.RegisterBroker register)) {
-            return quorum.submit(command);
+        if (decoded instanceof MetadataCommand.RegisterBroker register) {
+            return submitUnless(() -> barrier(register), command);
         }
-        var barrier = new CompletableFuture<Optional<String>>();
+        if (decoded instanceof MetadataCommand.UnfenceBroker cancel) {
+            return submitUnless(() -> deferral(cancel), command);
+        }
+        if (decoded instanceof MetadataCommand.DrainBroker drain) {
+            execute(() -> liveness.drainAsked(drain.brokerId(), drain.epoch()));
+        }
+        return quorum.submit(command);
+    }
+
+    /// @param ownReply runs on the controller's thread; if it gives a reply, the command stays out of the log
+    private CompletableFuture<Submission> submitUnless(Supplier<Optional<MetadataReply>> ownReply, byte[] command) {
+        var judged = new CompletableFuture<Optional<MetadataReply>>();
         execute(() -> {
             followRole();
-            barrier.complete(liveness.registrationBarrier(
-                    feed.image(), register.brokerId(), register.incarnation(), nowMillis()));
+            judged.complete(ownReply.get());
         });
-        return barrier.thenCompose(reason -> reason.map(message -> CompletableFuture.<Submission>completedFuture(
-                        new Submission.Answered(new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, message))))
-                .orElseGet(() -> quorum.submit(command)));
+        return judged.thenCompose(reply -> reply.isPresent()
+                ? CompletableFuture.<Submission>completedFuture(new Submission.Answered(reply.get()))
+                : quorum.submit(command));
+    }
+
+    private Optional<MetadataReply> barrier(MetadataCommand.RegisterBroker register) {
+        return liveness.registrationBarrier(feed.image(), register.brokerId(), register.incarnation(), nowMillis())
+                .map(message -> new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, message));
+    }
+
+    private Optional<MetadataReply> deferral(MetadataCommand.UnfenceBroker cancel) {
+        var image = feed.image();
+        if (!liveness.defersCancel(image, cancel.brokerId(), cancel.epoch(), nowMillis())) {
+            return Optional.empty();
+        }
+        LOG.info("broker {} cannot serve now: the cancel of its drain waits until it can", cancel.brokerId());
+        return Optional.of(new MetadataReply.Done(image.index()));
     }
 
     private void tick() {

@@ -1,16 +1,21 @@
 package io.weirlog.server.internal;
 
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.MetadataCommand;
 import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RequestId;
 import java.util.List;
@@ -24,21 +29,29 @@ import org.junit.jupiter.api.Timeout;
 
 class ControllerTest {
     private static final BrokerLiveness.Times TIMES = new BrokerLiveness.Times(600, 100, 20);
+    private static final BrokerId BROKER = new BrokerId(2);
+
+    private static RequestId request() {
+        return new RequestId(UUID.randomUUID());
+    }
+
+    private static MetadataCommand register(boolean fenced) {
+        return new MetadataCommand.RegisterBroker(
+                request(),
+                BROKER,
+                UUID.randomUUID(),
+                Optional.empty(),
+                Map.of("client", new Endpoint("broker-2", 7171)),
+                fenced,
+                Optional.empty(),
+                List.of(),
+                FeatureRange.SUPPORTED);
+    }
 
     @Test
     @Timeout(30)
     void aLostAnswerDoesNotKeepADeadBrokerInService() {
-        var register = new MetadataCommand.RegisterBroker(
-                new RequestId(UUID.randomUUID()),
-                new BrokerId(2),
-                UUID.randomUUID(),
-                Optional.empty(),
-                Map.of("client", new Endpoint("broker-2", 7171)),
-                false,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.SUPPORTED);
-        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register);
+        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(false));
         var proposals = new AtomicInteger();
         try (var feed = new LocalFeed()) {
             feed.publish(registered.state(), registered.events());
@@ -52,6 +65,34 @@ class ControllerTest {
                     TIMES,
                     new LeaderBalancer.Rules(false, 1_000, 10))) {
                 await(() -> proposals.get() >= 2);
+            }
+        }
+    }
+
+    @Test
+    @Timeout(30)
+    void aCancelledDrainDoesNotPutADeadBrokerIntoService() {
+        var epoch = new BrokerEpoch(1);
+        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(true));
+        var drained =
+                MetadataMachine.apply(registered.state(), 2, new MetadataCommand.DrainBroker(request(), BROKER, epoch));
+        var proposals = new AtomicInteger();
+        try (var feed = new LocalFeed()) {
+            feed.publish(registered.state(), registered.events());
+            feed.publish(drained.state(), drained.events());
+            try (var controller = new Controller(
+                    () -> new QuorumRole.Active(1),
+                    _ -> {
+                        proposals.incrementAndGet();
+                        return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));
+                    },
+                    feed,
+                    TIMES,
+                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
+                var answer = controller.submit(CommandCodec.encode(cancel)).join();
+                assertEquals(0, proposals.get());
+                assertEquals(new Submission.Answered(new MetadataReply.Done(2)), answer);
             }
         }
     }
