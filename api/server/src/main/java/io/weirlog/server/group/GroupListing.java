@@ -74,10 +74,18 @@ final class GroupListing {
 
     private CompletableFuture<ListGroupsResponse> everywhere(ListGroupsRequest request) {
         var brokers = new TreeSet<BrokerId>();
-        OffsetsTopic.in(topics.image())
-                .ifPresent(topic -> topic.partitions()
-                        .forEach(partition -> partition.leader().ifPresent(brokers::add)));
+        var leaderless = ListGroupsResponse.newBuilder();
+        OffsetsTopic.in(topics.image()).ifPresent(topic -> {
+            for (var partition : topic.partitions()) {
+                if (partition.leader().isPresent()) {
+                    brokers.add(partition.leader().get());
+                } else {
+                    leaderless.addProblems(ServerProblems.opening(topic.name(), partition.partition()));
+                }
+            }
+        });
         List<CompletableFuture<ListGroupsResponse>> asked = new ArrayList<>();
+        asked.add(CompletableFuture.completedFuture(leaderless.build()));
         for (var broker : brokers) {
             asked.add(
                     broker.equals(topics.self())
