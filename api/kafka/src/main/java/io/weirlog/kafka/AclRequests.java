@@ -1,12 +1,18 @@
 package io.weirlog.kafka;
 
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.server.admin.RuleChecks;
 import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AlterRulesRequest;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -32,7 +38,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Shows and changes access rules.
+/// Shows and changes access rules. Each change waits up to two seconds for a broker that lags, so the entries
+/// of a request share as few changes as they can.
 final class AclRequests {
     private final ServedBroker.Entries entries;
     private final TopicLookup topics;
@@ -76,7 +83,7 @@ final class AclRequests {
             var result = new AclCreationResult();
             results.add(result);
             try {
-                rules.add(AclWords.rule(CreateAclsRequest.aclBinding(creation)));
+                rules.add(checked(AclWords.rule(CreateAclsRequest.aclBinding(creation))));
                 added.add(result);
             } catch (ApiException e) {
                 tell(result, ApiError.fromThrowable(e));
@@ -91,11 +98,20 @@ final class AclRequests {
         return Reply.now(new CreateAclsResponseData().setResults(results));
     }
 
+    private static AclRule checked(AclRule rule) {
+        var problem = RuleChecks.problem(rule);
+        if (problem.isPresent()) {
+            throw Errors.INVALID_REQUEST.exception(problem.get());
+        }
+        return rule;
+    }
+
     private static void tell(AclCreationResult result, ApiError error) {
         result.setErrorCode(error.error().code()).setErrorMessage(error.message());
     }
 
-    /// The service takes all rules of a call or none. If one is wrong, each is tried by itself.
+    /// The service takes all rules of a call or none. If they would lock their author out, each half is tried
+    /// by itself.
     private static List<ApiError> add(AdminCalls calls, List<AclRule> rules) {
         try {
             calls.askAccess(service -> service.alterRules(
@@ -104,23 +120,27 @@ final class AclRequests {
         } catch (InvalidRequestException e) {
             return rules.size() == 1
                     ? List.of(ApiError.fromThrowable(e))
-                    : rules.stream()
-                            .map(rule -> add(calls, List.of(rule)).getFirst())
-                            .toList();
+                    : inHalves(rules, half -> add(calls, half));
         }
+    }
+
+    /// One half after the other: the second is judged by the rules that the first has left.
+    private static <Q, A> List<A> inHalves(List<Q> items, Function<List<Q>, List<A>> work) {
+        var middle = items.size() / 2;
+        var answers = new ArrayList<>(work.apply(items.subList(0, middle)));
+        answers.addAll(work.apply(items.subList(middle, items.size())));
+        return answers;
     }
 
     CompletableFuture<Reply> delete(DeleteAclsRequestData request, RequestContext context) {
         var calls = AdminCalls.of(entries, context, 0);
         topics.newest().join();
-        return Reply.now(new DeleteAclsResponseData()
-                .setFilterResults(request.filters().stream()
-                        .map(filter -> delete(calls, filter))
-                        .toList()));
+        var filters = request.filters().stream().map(AclRequests::filter).toList();
+        return Reply.now(new DeleteAclsResponseData().setFilterResults(delete(calls, filters)));
     }
 
-    private DeleteAclsFilterResult delete(AdminCalls calls, DeleteAclsFilter wanted) {
-        var found = find(new AclBindingFilter(
+    private static AclBindingFilter filter(DeleteAclsFilter wanted) {
+        return new AclBindingFilter(
                 new ResourcePatternFilter(
                         ResourceType.fromCode(wanted.resourceTypeFilter()),
                         wanted.resourceNameFilter(),
@@ -129,20 +149,44 @@ final class AclRequests {
                         wanted.principalFilter(),
                         wanted.hostFilter(),
                         AclOperation.fromCode(wanted.operation()),
-                        AclPermissionType.fromCode(wanted.permissionType()))));
-        var outcomes = AdminCalls.inBatches(
-                found,
-                batch -> {
-                    calls.askAccess(service -> service.alterRules(AlterRulesRequest.newBuilder()
-                            .addAllRemove(batch.stream().map(AclWords::rule).toList())
-                            .build()));
-                    return batch.stream().map(_ -> ApiError.NONE).toList();
-                },
-                error -> error);
-        var result = new DeleteAclsFilterResult();
-        for (var i = 0; i < found.size(); i++) {
-            result.matchingAcls().add(DeleteAclsResponse.matchingAcl(found.get(i), outcomes.get(i)));
+                        AclPermissionType.fromCode(wanted.permissionType())));
+    }
+
+    /// Each filter succeeds or fails by itself. The first filter that matches a rule reports it.
+    private List<DeleteAclsFilterResult> delete(AdminCalls calls, List<AclBindingFilter> filters) {
+        var firstFilters = firstFilters(filters);
+        var found = List.copyOf(firstFilters.keySet());
+        // Several filters share a change only if it is a single one: then a refusal has deleted nothing.
+        if (filters.size() > 1 && found.size() > MetadataLimits.RULES_PER_COMMAND_MAX) {
+            return inHalves(filters, half -> delete(calls, half));
         }
-        return result;
+        var outcomes = AdminCalls.inBatches(found, batch -> remove(calls, batch), error -> error);
+        if (filters.size() > 1 && outcomes.stream().anyMatch(outcome -> outcome.is(Errors.INVALID_REQUEST))) {
+            return inHalves(filters, half -> delete(calls, half));
+        }
+        var results = filters.stream().map(_ -> new DeleteAclsFilterResult()).toList();
+        var outcome = outcomes.iterator();
+        firstFilters.forEach((rule, filter) ->
+                results.get(filter).matchingAcls().add(DeleteAclsResponse.matchingAcl(rule, outcome.next())));
+        return results;
+    }
+
+    /// The rules that the filters match, each with the index of the first such filter.
+    private Map<AclBinding, Integer> firstFilters(List<AclBindingFilter> filters) {
+        var found = new LinkedHashMap<AclBinding, Integer>();
+        for (var rule : find(AclBindingFilter.ANY)) {
+            IntStream.range(0, filters.size())
+                    .filter(index -> filters.get(index).matches(rule))
+                    .findFirst()
+                    .ifPresent(index -> found.put(rule, index));
+        }
+        return found;
+    }
+
+    private static List<ApiError> remove(AdminCalls calls, List<AclBinding> rules) {
+        calls.askAccess(service -> service.alterRules(AlterRulesRequest.newBuilder()
+                .addAllRemove(rules.stream().map(AclWords::rule).toList())
+                .build()));
+        return rules.stream().map(_ -> ApiError.NONE).toList();
     }
 }
