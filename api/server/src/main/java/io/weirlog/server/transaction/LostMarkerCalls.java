@@ -111,16 +111,13 @@ final class LostMarkerCalls implements LostMarkers.Calls {
     }
 
     private static FindOpenTransactionResponse open(List<ProducerTable.Entry> producers, long producerId) {
-        return producers.stream()
-                .filter(one ->
-                        one.producerId() == producerId && one.transactionStart().isPresent())
-                .findFirst()
-                .map(one -> FindOpenTransactionResponse.newBuilder()
-                        .setStartOffset(one.transactionStart().orElseThrow())
-                        .setProducerEpoch(one.epoch())
-                        .setLastTransactionNumber(one.coordinatorEpoch().orElse(0))
-                        .build())
-                .orElseGet(FindOpenTransactionResponse::getDefaultInstance);
+        var response = FindOpenTransactionResponse.newBuilder();
+        producers.stream().filter(one -> one.producerId() == producerId).forEach(one -> {
+            one.transactionStart().ifPresent(response::setStartOffset);
+            response.setProducerEpoch(one.epoch())
+                    .setLastTransactionNumber(one.coordinatorEpoch().orElse(0));
+        });
+        return response.build();
     }
 
     CompletableFuture<ReleaseProducerResponse> releaseHere(ReleaseProducerRequest request) {

@@ -32,6 +32,8 @@ import java.util.concurrent.Executor;
 ///    the rest.
 /// 5. The leader confirms once more. Such a client may have committed the records between 3 and 4.
 /// 6. The leader writes an abort marker with the next epoch, and the number of the producer's last marker.
+/// 7. The leader confirms that the producer's last marker still has that number. Any other marker has a higher
+///    one, and may have committed the records between 5 and 6: the leader then answers 6 without writing.
 ///
 /// From step 4 on, the producer's transactions have at least the marker's epoch, and higher numbers. So the
 /// marker ends none of them however late it comes, and refuses none of their batches and markers (P5).
@@ -120,7 +122,16 @@ final class LostMarkers {
                     .thenComposeAsync(_ -> confirm(open), executor)
                     .thenComposeAsync(_ -> release(producer, true), executor)
                     .thenComposeAsync(_ -> confirm(open), executor)
-                    .thenComposeAsync(_ -> write(marker), executor);
+                    .thenComposeAsync(_ -> write(marker), executor)
+                    .thenComposeAsync(_ -> confirmAborted(open), executor);
+        }
+
+        /// Also fails if the other marker came just after the abort: the leader does not tell the order.
+        private CompletableFuture<Void> confirmAborted(FindOpenTransactionResponse open) {
+            return calls.find(partition, producerId)
+                    .thenCompose(now -> now.getLastTransactionNumber() == open.getLastTransactionNumber()
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : refused(TransactionProblems.endedMeanwhile(topic, partition.partition(), producerId)));
         }
 
         /// Fails unless the same transaction is still open.

@@ -77,6 +77,14 @@ public final class TransactionProblems {
                         + topic + "': see 'weirlog explain partition'");
     }
 
+    static Problem endedMeanwhile(String topic, int partition, long producerId) {
+        return Problems.problem(
+                Status.Code.FAILED_PRECONDITION,
+                ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
+                "the transaction of producer " + producerId + " in partition " + partition + " of topic '" + topic
+                        + "' has ended, but another marker of the producer may have committed it before the abort");
+    }
+
     /// @param id empty if the caller may not know it
     static Problem inProgress(long producerId, Optional<String> id, boolean isDecided) {
         var name = id.map(ServerProblems::shortened);

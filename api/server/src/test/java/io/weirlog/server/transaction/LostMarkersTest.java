@@ -52,10 +52,13 @@ class LostMarkersTest {
     private LoneBroker broker;
 
     /// A leader that has one transaction open, and a coordinator that does not object.
-    private static final class Answers implements LostMarkers.Calls {
+    private final class Answers implements LostMarkers.Calls {
         private final FindOpenTransactionResponse afterQuestion;
         private final FindOpenTransactionResponse afterFence;
         private FindOpenTransactionResponse now;
+        private FindOpenTransactionResponse afterMarker = FindOpenTransactionResponse.newBuilder()
+                .setLastTransactionNumber(OPEN.getLastTransactionNumber())
+                .build();
         private boolean isFenced;
 
         Answers(
@@ -69,7 +72,7 @@ class LostMarkersTest {
 
         @Override
         public CompletableFuture<FindOpenTransactionResponse> find(TopicPartition partition, long producerId) {
-            return CompletableFuture.completedFuture(now);
+            return CompletableFuture.completedFuture(leaders.written.isEmpty() ? now : afterMarker);
         }
 
         @Override
@@ -134,6 +137,17 @@ class LostMarkersTest {
         assertEquals(ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, refusal(abort(answers)));
         assertTrue(answers.isFenced);
         assertEquals(List.of(), leaders.written);
+    }
+
+    /// The leader answers that it needs the abort marker no more, as it does after writing it.
+    @Test
+    void aTransactionThatAnotherMarkerEndsAtTheLastMomentIsNotReportedAsAborted() {
+        var ended = FindOpenTransactionResponse.newBuilder()
+                .setLastTransactionNumber(8)
+                .build();
+        var answers = new Answers(OPEN, OPEN, OPEN);
+        answers.afterMarker = ended;
+        assertEquals(ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, refusal(abort(answers)));
     }
 
     @Test
