@@ -70,34 +70,39 @@ public final class Transactions {
     ///
     /// @throws WeirlogException `UNKNOWN_TRANSACTIONAL_ID`, or `TRANSACTION_NOT_OPEN`
     public void abort(String transactionalId) {
-        abort(AbortTransactionRequest.newBuilder()
+        var request = AbortTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
-                .build());
+                .build();
+        calls.call(
+                TransactionServiceGrpc.getAbortTransactionMethod(),
+                request,
+                timeout,
+                problem -> problem.getReason() == ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN
+                                && wasAborted(transactionalId)
+                        ? Optional.of(AbortTransactionResponse.getDefaultInstance())
+                        : Optional.empty());
+    }
+
+    /// An attempt without an answer may not have arrived, and the producer may have committed meanwhile.
+    private boolean wasAborted(String transactionalId) {
+        return describe(transactionalId).lastEndedBy().equals(Optional.of(TransactionEnder.OPERATOR));
     }
 
     /// Aborts a transaction that stays open in one partition because an unclean election has lost its marker.
     /// Its records there are aborted even if it was committed. An older Kafka client that still has their epoch
     /// is fenced.
     ///
-    /// @throws WeirlogException `TRANSACTION_NOT_OPEN` if the producer has none open there,
+    /// @throws WeirlogException `TRANSACTION_NOT_OPEN` if the producer has none open there, also if
+    ///     an attempt whose answer was lost, or another marker of the producer, has just ended it;
     ///     `TRANSACTION_IN_PROGRESS` if a coordinator still has it, or `TRANSACTION_UNCONFIRMED` if a
     ///     coordinator cannot be asked
     public void abort(PartitionRef partition, long producerId) {
-        abort(AbortTransactionRequest.newBuilder()
+        var request = AbortTransactionRequest.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setProducerId(producerId)
-                .build());
-    }
-
-    private void abort(AbortTransactionRequest request) {
-        calls.call(
-                TransactionServiceGrpc.getAbortTransactionMethod(),
-                request,
-                timeout,
-                problem -> problem.getReason() == ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN
-                        ? Optional.of(AbortTransactionResponse.getDefaultInstance())
-                        : Optional.empty());
+                .build();
+        calls.call(TransactionServiceGrpc.getAbortTransactionMethod(), request, timeout);
     }
 
     private static TransactionListing listing(TransactionSummary one) {
