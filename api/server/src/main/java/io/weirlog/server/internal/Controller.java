@@ -145,7 +145,7 @@ public final class Controller implements Submitter, AutoCloseable {
             return submitUnless(() -> deferral(cancel), command);
         }
         if (decoded instanceof MetadataCommand.DrainBroker drain) {
-            execute(() -> liveness.drainAsked(drain.brokerId(), drain.epoch()));
+            return submitUnless(() -> overrideCancel(drain), command);
         }
         return quorum.submit(command);
     }
@@ -174,6 +174,12 @@ public final class Controller implements Submitter, AutoCloseable {
         }
         LOG.info("broker {} cannot serve now: the cancel of its drain waits until it can", cancel.brokerId());
         return Optional.of(new MetadataReply.Done(image.index()));
+    }
+
+    /// Runs before the drain is submitted. Otherwise a heartbeat could put the deferred cancel behind it.
+    private Optional<MetadataReply> overrideCancel(MetadataCommand.DrainBroker drain) {
+        liveness.drainAsked(drain.brokerId(), drain.epoch());
+        return Optional.empty();
     }
 
     private void tick() {

@@ -3,8 +3,10 @@ package io.weirlog.server.internal;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.LocalFeed;
@@ -18,11 +20,13 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RequestId;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,5 +99,58 @@ class ControllerTest {
                 assertEquals(new Submission.Answered(new MetadataReply.Done(2)), answer);
             }
         }
+    }
+
+    @Test
+    @Timeout(30)
+    void aDeferredCancelDoesNotUndoALaterDrain() {
+        var epoch = new BrokerEpoch(1);
+        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(true));
+        var drained =
+                MetadataMachine.apply(registered.state(), 2, new MetadataCommand.DrainBroker(request(), BROKER, epoch));
+        var again = CommandCodec.encode(new MetadataCommand.DrainBroker(request(), BROKER, epoch));
+        var areDrains = new CopyOnWriteArrayList<Boolean>();
+        var busy = new Object();
+        try (var feed = new LocalFeed()) {
+            feed.publish(registered.state(), registered.events());
+            feed.publish(drained.state(), drained.events());
+            var incarnation = feed.image().broker(BROKER).orElseThrow().incarnation();
+            try (var controller = new Controller(
+                    () -> {
+                        synchronized (busy) {
+                            return new QuorumRole.Active(1);
+                        }
+                    },
+                    command -> {
+                        areDrains.add(Arrays.equals(command, again));
+                        return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));
+                    },
+                    feed,
+                    TIMES,
+                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
+                var _ = controller.submit(CommandCodec.encode(cancel)).join();
+                // The heartbeat still waits for the controller's thread when the drain comes.
+                synchronized (busy) {
+                    controller
+                            .open(new Unread())
+                            .heard(new Controller.Beat(BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE));
+                    var _ = controller.submit(again);
+                }
+                await("the cancel and the drain", () -> areDrains.size() == 2);
+                assertEquals(List.of(false, true), areDrains);
+            }
+        }
+    }
+
+    private static final class Unread implements StreamObserver<HeartbeatResponse> {
+        @Override
+        public void onNext(HeartbeatResponse answer) {}
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
     }
 }
