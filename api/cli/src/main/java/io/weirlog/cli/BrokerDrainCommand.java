@@ -51,8 +51,11 @@ final class BrokerDrainCommand implements Callable<Integer> {
         try (var client = bootstrap.client()) {
             if (cancel) {
                 client.admin().cancelDrain(broker);
-                if (client.admin().checkStop(broker).fenced()) {
+                var after = client.admin().checkStop(broker);
+                if (after.fenced()) {
                     print("broker " + id + " is out of service until it runs and has caught up", "out of service");
+                } else if (after.draining()) {
+                    print("broker " + id + " stays drained until the controller hears from it", "drained");
                 } else {
                     print("broker " + id + " is in service", "in service");
                 }
