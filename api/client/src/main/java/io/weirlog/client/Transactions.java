@@ -85,7 +85,12 @@ public final class Transactions {
 
     /// An attempt without an answer may not have arrived, and the producer may have committed meanwhile.
     private boolean wasAborted(String transactionalId) {
-        return describe(transactionalId).lastEndedBy().equals(Optional.of(TransactionEnder.OPERATOR));
+        try {
+            return describe(transactionalId).lastEndedBy().equals(Optional.of(TransactionEnder.OPERATOR));
+        } catch (WeirlogException e) {
+            // The caller may abort without the right to describe. It gets the answer to its own request.
+            return false;
+        }
     }
 
     /// Aborts a transaction that stays open in one partition because an unclean election has lost its marker.

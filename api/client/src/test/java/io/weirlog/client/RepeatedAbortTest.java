@@ -32,6 +32,7 @@ class RepeatedAbortTest {
     private static final class Ended extends TransactionServiceGrpc.TransactionServiceImplBase {
         private final AtomicBoolean wasAsked = new AtomicBoolean();
         private volatile TransactionEnder ender = TransactionEnder.TRANSACTION_ENDER_PRODUCER;
+        private volatile boolean describes = true;
 
         @Override
         public void abortTransaction(AbortTransactionRequest request, StreamObserver<AbortTransactionResponse> answer) {
@@ -46,6 +47,10 @@ class RepeatedAbortTest {
         @Override
         public void describeTransaction(
                 DescribeTransactionRequest request, StreamObserver<DescribeTransactionResponse> answer) {
+            if (!describes) {
+                answer.onError(Status.PERMISSION_DENIED.asRuntimeException());
+                return;
+            }
             answer.onNext(DescribeTransactionResponse.newBuilder()
                     .setLastEndedBy(ender)
                     .build());
@@ -81,6 +86,13 @@ class RepeatedAbortTest {
 
     @Test
     void oneThatItsProducerEndedWasNotAborted() {
+        assertNotOpen(() -> client.transactions().abort("billing"));
+    }
+
+    /// ALTER on the cluster allows the abort, but not the description.
+    @Test
+    void aRefusedDescriptionDoesNotHideTheAnswerToTheAbort() {
+        broker.describes = false;
         assertNotOpen(() -> client.transactions().abort("billing"));
     }
 
