@@ -13,12 +13,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -108,6 +110,23 @@ class ManyRulesTest {
         }
         assertEquals(0, count("bob"));
         assertFewChangesSince(before);
+    }
+
+    @Test
+    void aRuleThatTwoFiltersMatchIsDeletedOnceAlsoIfOneOfThemFails() throws Exception {
+        var rules = many("cid", 2);
+        admin.createAcls(rules).all().get();
+        var first = rules.getFirst().toFilter();
+        var both = new AclBindingFilter(ResourcePatternFilter.ANY, first.entryFilter());
+        var results =
+                admin.deleteAcls(List.of(AclBindingFilter.ANY, first, both)).values();
+        var deleted = new ArrayList<AclBinding>();
+        for (var filter : List.of(first, both)) {
+            Admins.known(results.get(filter)).get().values().forEach(one -> deleted.add(one.binding()));
+        }
+        assertEquals(rules, deleted);
+        assertEquals(0, count("cid"));
+        assertEquals(1, count("ops"));
     }
 
     @Test
