@@ -27,6 +27,11 @@ final class FetchRequests {
         this.bytesMax = bytesMax;
     }
 
+    /// With several disks, one that hangs must not stop the clients of the others, who share the network's thread.
+    ServedApi.Course course() {
+        return means.oneDisk() ? ServedApi.Course.ONE_BY_ONE_IN_PLACE : ServedApi.Course.ONE_BY_ONE;
+    }
+
     CompletableFuture<Reply> fetch(FetchRequestData request, RequestContext context) {
         if (FetchRequest.replicaId(request) != FetchRequest.CONSUMER_REPLICA_ID) {
             throw Errors.INVALID_REQUEST.exception("replicas of this cluster do not follow over this port");

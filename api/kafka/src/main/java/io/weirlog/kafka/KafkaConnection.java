@@ -181,7 +181,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             exchange.context().stop();
         }
         switch (exchange.course()) {
-            case TOGETHER -> serve(context, turn);
+            case TOGETHER, ONE_BY_ONE_IN_PLACE -> serve(context, turn);
             case ONE_BY_ONE -> {
                 try {
                     port.executor().execute(() -> serve(context, turn));

@@ -133,8 +133,7 @@ final class PendingFetch {
                 .map(more -> more.watch(means.partitions(), () -> next.complete(null)))
                 .toList();
         // What has just been written is in memory, so the connection's thread hardly ever waits for the disk. Where
-        // there
-        // are several, one that hangs must not stop the clients of the others, who share that thread.
+        // there are several, one that hangs must not stop the clients of the others, who share that thread.
         var reader = means.oneDisk() ? context.connection().thread() : means.executor();
         var _ = next.thenRunAsync(
                         () -> {

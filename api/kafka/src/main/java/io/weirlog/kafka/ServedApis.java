@@ -55,13 +55,10 @@ final class ServedApis {
         var cluster = new ClusterView(broker.facts().clusterId(), topics, broker.listener());
         var coordinators = new CoordinatorLookup(topics, cluster, entries.groups(), entries.transactions());
         var produce = new ProduceRequests(partitions, cluster, entries.appends(), means.clock());
+        var oneDisk = entries.partitions().dataDirectories().size() == 1;
         var fetch = new FetchRequests(
                 new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics)),
-                new PendingFetch.Means(
-                        entries.partitions(),
-                        means.executor(),
-                        means.timers(),
-                        entries.partitions().dataDirectories().size() == 1),
+                new PendingFetch.Means(entries.partitions(), means.executor(), means.timers(), oneDisk),
                 broker.throttle(),
                 broker.config().limits().maxFetchBytes());
         var offsets = new OffsetQueries(partitions, entries.reads());
@@ -75,7 +72,7 @@ final class ServedApis {
         rows.addAll(List.of(
                 // librdkafka sends nothing compressed to a broker that does not name version 0 (KAFKA-18659).
                 new ServedApi<>(ApiKeys.PRODUCE, 0, 3, 13, ProduceRequestData.class, produce::produce, Course.TOGETHER),
-                ServedApi.of(ApiKeys.FETCH, 4, 18, FetchRequestData.class, fetch::fetch),
+                new ServedApi<>(ApiKeys.FETCH, 4, 4, 18, FetchRequestData.class, fetch::fetch, fetch.course()),
                 ServedApi.of(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, offsets::list),
                 ServedApi.of(
                         ApiKeys.METADATA, 0, 13, MetadataRequestData.class, Administration.metadata(broker, cluster)),

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -111,6 +112,37 @@ class ConnectionTest {
             await(() -> asked.size() == 3);
             asked.get(2).answer(Errors.NONE);
             assertEquals(Errors.NONE, answer(client, last));
+        }
+    }
+
+    @Test
+    void servesInPlaceOneAfterTheOtherOnTheThreadOfTheNetwork() throws Exception {
+        var threads = new LinkedBlockingQueue<Thread>();
+        ApiHandler<HeartbeatRequestData> noting = (request, context) -> {
+            threads.add(Thread.currentThread());
+            return ask(request, context);
+        };
+        try (var own = new OpenPort(new ServedApi<>(
+                        ApiKeys.HEARTBEAT,
+                        0,
+                        0,
+                        VERSION,
+                        HeartbeatRequestData.class,
+                        noting,
+                        Course.ONE_BY_ONE_IN_PLACE));
+                var client = own.connect()) {
+            var headers = List.of(beat(client), beat(client));
+            await(() -> asked.size() == 1 && asked.getFirst().context.hurry().isDone());
+            var network = CompletableFuture.supplyAsync(
+                            Thread::currentThread,
+                            asked.getFirst().context.connection().thread())
+                    .get(10, TimeUnit.SECONDS);
+            assertEquals(List.of(network), List.copyOf(threads));
+            asked.get(0).answer(Errors.NONE);
+            assertEquals(Errors.NONE, answer(client, headers.get(0)));
+            await(() -> asked.size() == 2);
+            asked.get(1).answer(Errors.ILLEGAL_GENERATION);
+            assertEquals(Errors.ILLEGAL_GENERATION, answer(client, headers.get(1)));
         }
     }
 
