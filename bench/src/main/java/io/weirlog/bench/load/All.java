@@ -47,6 +47,8 @@ public final class All implements Callable<Integer> {
             .atMost(0.6, "produce 1024 B, CPU s/million, client", PAGE_CACHE)
             .atMost(0.6, "produce 1024 B, CPU s/million, client", FSYNC)
             .atMost(0.5, "produce 1024 B, client allocates B/record", PAGE_CACHE)
+            .atLeast(1.5, Cases.transactionsRow(SMALL_RECORD_BYTES, Duration.ofMillis(100)) + "records/s", PAGE_CACHE)
+            .atLeast(1.5, Cases.transactionsRow(SMALL_RECORD_BYTES, Duration.ofSeconds(1)) + "records/s", PAGE_CACHE)
             .atLeast(1.5, Cases.transactionsRow(RECORD_BYTES, Duration.ofMillis(100)) + "records/s", PAGE_CACHE)
             .atLeast(1.5, Cases.transactionsRow(RECORD_BYTES, Duration.ofSeconds(1)) + "records/s", PAGE_CACHE)
             .atMost(0.5, Cases.commitRow(PARTITIONS) + "p50 ms", PAGE_CACHE);
@@ -108,7 +110,9 @@ public final class All implements Callable<Integer> {
                     cases.throughput(name, contender, RECORD_BYTES, effort.mebibytes());
                     cases.latency(name, contender, RECORD_BYTES, RATE, effort.latency());
                     if (nodes > 1) {
+                        cases.transactions(name, contender, SMALL_RECORD_BYTES, effort.transactions());
                         cases.transactions(name, contender, RECORD_BYTES, effort.transactions());
+                        cases.commits(name, contender, RECORD_BYTES, effort.transactions());
                     }
                 });
             }

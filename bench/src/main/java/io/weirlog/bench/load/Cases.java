@@ -23,6 +23,9 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     /// Threads that use less than one part in so many are not listed.
     private static final int THREADS_TOLD_FROM = 50;
 
+    /// Of what was written. One costs a node a few ticks of the clock that counts its processor time.
+    private static final int READINGS = 3;
+
     private static final int FULL_BATCH_BYTES = 256 * 1024;
     private static final int DEFAULT_BATCH_BYTES = 128 * 1024;
     private static final int WARM_UP_BATCH_BYTES = 16 * 1024;
@@ -89,7 +92,11 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         withTopic(contender, recordBytes, workload -> {
             var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
             add("produce " + recordBytes + " B", name, workload.produce(writing, records));
-            add("consume " + recordBytes + " B", name, workload.consume(records));
+            var read = workload.consume(records);
+            for (var i = 1; i < READINGS; i++) {
+                read = read.plus(workload.consume(records));
+            }
+            add("consume " + recordBytes + " B", name, read);
         });
     }
 
@@ -135,7 +142,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         return recordBytes + " B at " + rate + "/s, linger 0, ";
     }
 
-    /// Transactions as large as they get in some time, and small ones over all partitions.
+    /// Transactions as large as they get in some time.
     void transactions(String name, Contender contender, int recordBytes, Duration measured) throws Exception {
         for (var interval : COMMIT_INTERVALS) {
             withTransactions(contender, recordBytes, load -> {
@@ -145,6 +152,10 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
                 figures.add(row + "ms each", name, written.millisPerTransaction());
             });
         }
+    }
+
+    /// Small transactions over all partitions.
+    void commits(String name, Contender contender, int recordBytes, Duration measured) throws Exception {
         withTransactions(contender, recordBytes, load -> {
             addCommits(commitRow(partitions), name, load.commit(partitions, COMMIT_APART, measured));
             addCommits(

@@ -156,7 +156,11 @@ public final class Load implements Callable<Integer> {
             }
         }
         if (cases.contains(Case.TRANSACTIONS)) {
-            measured.transactions(name, contender, recordBytes.getLast(), Duration.ofSeconds(transactionSeconds));
+            var duration = Duration.ofSeconds(transactionSeconds);
+            for (var bytes : recordBytes) {
+                measured.transactions(name, contender, bytes, duration);
+            }
+            measured.commits(name, contender, recordBytes.getLast(), duration);
         }
     }
 

@@ -118,7 +118,8 @@ public final class Rights implements Callable<Integer> {
             var sums = new HashMap<String, Measured>();
             for (var turn = 0; turn < TURNS; turn++) {
                 contenders.inTurn(
-                        round + turn, (name, one) -> sums.merge(name, load.getValue().apply(one), Measured::plus));
+                        round + turn,
+                        (name, one) -> sums.merge(name, load.getValue().apply(one), Measured::plus));
             }
             sums.forEach((name, sum) -> add(figures, load.getKey(), name, sum));
         }
