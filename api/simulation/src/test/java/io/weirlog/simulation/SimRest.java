@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 /// Brings the cluster to rest once the faults are over, and checks that it stays at rest.
 final class SimRest {
     private static final long REST_MICROS = 60_000_000;
+    /// A lower limit of the lag counts as this one.
+    private static final long LAG_MILLIS_LEAST = 750;
+
     private static final long STILL_MICROS = 5_000_000;
 
     private final ClusterSim cluster;
@@ -45,7 +48,7 @@ final class SimRest {
     void checkThatNothingGoesOn() {
         // A replica that knew of a new leader before the leader did was refused. If it comes again too late, it
         // leaves the in-sync set for a moment.
-        cluster.runFor(plan.lagMillis() * 1000 + 500_000);
+        cluster.runFor(Math.max(plan.lagMillis(), LAG_MILLIS_LEAST) * 1000 + 500_000);
         awaitRest();
         var commands = metadata.proposals();
         var connections = cluster.network.opened();
@@ -101,7 +104,8 @@ final class SimRest {
                 return unrest;
             }
         }
-        return cluster.groups.unrest()
+        return cluster.groups
+                .unrest()
                 .or(cluster.transactions::unrestOfTopic)
                 .or(cluster.transactions::unrest)
                 .or(cluster.committedReaders::unrest);
