@@ -118,9 +118,7 @@ final class AclRequests {
                     AlterRulesRequest.newBuilder().addAllAdd(rules).build()));
             return rules.stream().map(_ -> ApiError.NONE).toList();
         } catch (InvalidRequestException e) {
-            return rules.size() == 1
-                    ? List.of(ApiError.fromThrowable(e))
-                    : inHalves(rules, half -> add(calls, half));
+            return rules.size() == 1 ? List.of(ApiError.fromThrowable(e)) : inHalves(rules, half -> add(calls, half));
         }
     }
 

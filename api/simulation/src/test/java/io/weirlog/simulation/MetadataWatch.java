@@ -76,7 +76,8 @@ final class MetadataWatch {
     }
 
     private boolean isOfEligibleReplica(PartitionImage after) {
-        var before = cluster.metadata.before()
+        var before = cluster.metadata
+                .before()
                 .topics()
                 .byId(ClusterSim.TOPIC)
                 .orElseThrow()

@@ -36,7 +36,8 @@ final class SimLastFault {
         missing.subList(random.nextInt(3) > 0 ? 1 : 1 + random.nextInt(nodes.size() - 1), nodes.size())
                 .clear();
         var inSync = new HashMap<TopicPartition, List<BrokerId>>();
-        cluster.partitionIds().forEach(id -> inSync.put(id, cluster.latestPartition(id).inSyncReplicas()));
+        cluster.partitionIds()
+                .forEach(id -> inSync.put(id, cluster.latestPartition(id).inSyncReplicas()));
         world.say(() -> "all end: " + fault + ", without " + missing + " for a while; in sync are " + inSync);
         world.count("all end: " + fault);
         // Without a leader, these are not taken for complete: a partition waits for the others.
