@@ -92,7 +92,10 @@ public final class LogCleaner implements AutoCloseable {
     public void add(CleanableLog log) {
         locked(() -> {
             entries.put(log.log(), new Entry(log));
-            wakeUps++;
+            // A look goes through all logs, and those of a large topic come by the thousand.
+            if (log.log().config().compacted()) {
+                wakeUps++;
+            }
         });
     }
 
