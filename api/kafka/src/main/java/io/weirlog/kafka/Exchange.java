@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
 /// if the login fails.
 final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    /// A fetch of about a hundred partitions. More would keep the thread from its other connections.
+    private static final int IN_PLACE_BYTES_MAX = 4 << 10;
 
     private final ServedApis apis;
     private final ServedApi<?> api;
@@ -151,7 +153,9 @@ final class Exchange {
     }
 
     ServedApi.Course course() {
-        return api.course();
+        return api.course() == ServedApi.Course.ONE_BY_ONE_IN_PLACE && requestBytes > IN_PLACE_BYTES_MAX
+                ? ServedApi.Course.ONE_BY_ONE
+                : api.course();
     }
 
     ApiKeys key() {

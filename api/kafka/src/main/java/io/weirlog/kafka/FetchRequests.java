@@ -4,6 +4,7 @@ import io.weirlog.log.LogSlice;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.request.Throttle;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,9 +42,32 @@ final class FetchRequests {
         }
         var fetcher = new PartitionFetcher(sources, request, context.version());
         var atOnce = throttle.atOnce(context.client(), QuotaKey.BYTES_READ_PER_SECOND);
-        var fetched = new PendingFetch(means, request, context, fetcher, (int) Math.min(bytesMax, atOnce)).begin();
+        var pending = new PendingFetch(means, request, context, fetcher, (int) Math.min(bytesMax, atOnce));
+        var fetched = means.oneDisk() && reachesBack(request) ? beginElsewhere(pending) : pending.begin();
         var login = context.connection().login();
         return fetched.thenApply(reply -> afterWaiting(reply, login));
+    }
+
+    /// Whether it reads an older segment, whose index may have to be opened, or made anew from all its records.
+    private boolean reachesBack(FetchRequestData request) {
+        for (var topic : request.topics()) {
+            var named = sources.partitions().topic(topic.topicId(), topic.topic());
+            for (var wanted : topic.partitions()) {
+                var id = named.partition(wanted.partition());
+                if (id.isPresent() && sources.partitions().isInOlderSegment(id.get(), wanted.fetchOffset())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private CompletableFuture<Reply> beginElsewhere(PendingFetch pending) {
+        try {
+            return CompletableFuture.supplyAsync(pending::begin, means.executor()).thenCompose(reply -> reply);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(new Reply.End("the node stops"));
+        }
     }
 
     /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that

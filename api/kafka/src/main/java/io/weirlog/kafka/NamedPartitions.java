@@ -35,6 +35,15 @@ final class NamedPartitions {
         return partitions.view(id).orElseGet(PartitionView.Closed::new);
     }
 
+    /// Whether the offset lies before the segment that is being written.
+    boolean isInOlderSegment(TopicPartition id, long offset) {
+        return switch (view(id)) {
+            case PartitionView.Leading leading -> offset < leading.log().activeSegmentStart().value();
+            case PartitionView.Following following -> offset < following.log().activeSegmentStart().value();
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> false;
+        };
+    }
+
     /// What is wrong if a client and this broker know different leader epochs of the partition (KIP-320): one of
     /// them is behind.
     ///

@@ -18,8 +18,8 @@ record ServedApi<Q extends ApiMessage>(
     enum Course {
         /// It begins once all requests before it are answered, on a thread of its own: its handler may block.
         ONE_BY_ONE,
-        /// The same on the network's thread, which saves two hand-overs: its handler waits for nothing but the disk
-        /// that the answer is sent from.
+        /// The same, but a short request begins on the network's thread, which saves two hand-overs: its handler
+        /// gives what may take long to another thread.
         ONE_BY_ONE_IN_PLACE,
         /// It begins while others like it are being answered, in their order and on the network's thread: its
         /// handler must not block.

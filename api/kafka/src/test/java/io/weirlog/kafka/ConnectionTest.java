@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.kafka.ServedApi.Course;
@@ -143,6 +144,11 @@ class ConnectionTest {
             await(() -> asked.size() == 2);
             asked.get(1).answer(Errors.ILLEGAL_GENERATION);
             assertEquals(Errors.ILLEGAL_GENERATION, answer(client, headers.get(1)));
+
+            client.send(ApiKeys.HEARTBEAT, VERSION, heartbeat("long".repeat(2_000)));
+            await(() -> asked.size() == 3);
+            assertNotEquals(network, List.copyOf(threads).getLast());
+            asked.get(2).answer(Errors.NONE);
         }
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -97,6 +98,26 @@ class FetchEdgesTest {
         assertEquals(List.of(1, 1), batches(fetch(1_000_000, 40_000)));
         assertEquals(List.of(2, 1), batches(fetch(100_000, 1_000_000)));
         assertEquals(List.of(2, 0), batches(fetch(70_000, 1_000_000)));
+    }
+
+    /// These are read on different threads, and one connection asks for both.
+    @Test
+    void readsOlderSegmentsAndTheActiveOne() throws IOException {
+        node.create("rolled", 1, Map.of("segment.bytes", "1048576"));
+        try (var client = node.connect()) {
+            for (var batch = 0; batch < 3; batch++) {
+                client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce("rolled", -1, Samples.records("v".repeat(600_000))));
+            }
+            for (var offset : List.of(0L, 2L, 1L)) {
+                var wanted = new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1);
+                var request = new FetchRequestData()
+                        .setTopics(List.of(new FetchTopic().setTopic("rolled").setPartitions(List.of(wanted))));
+                var answer = (FetchResponse) client.ask(ApiKeys.FETCH, VERSION, request);
+                var records = FetchResponse.recordsOrFail(
+                        answer.data().responses().getFirst().partitions().getFirst());
+                assertEquals(offset, records.batches().iterator().next().baseOffset());
+            }
+        }
     }
 
     /// Its reader would never get beyond it otherwise.
