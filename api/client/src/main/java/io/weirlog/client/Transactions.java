@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import com.google.protobuf.Timestamp;
+import io.grpc.Status;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
@@ -88,6 +89,9 @@ public final class Transactions {
         try {
             return describe(transactionalId).lastEndedBy().equals(Optional.of(TransactionEnder.OPERATOR));
         } catch (WeirlogException e) {
+            if (e.code() != Status.Code.PERMISSION_DENIED) {
+                throw e;
+            }
             // The caller may abort without the right to describe. It gets the answer to its own request.
             return false;
         }
