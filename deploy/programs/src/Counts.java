@@ -28,6 +28,11 @@ public final class Counts {
         // Those that a killed process leaves behind hold up the next one for so long.
         configs.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6_000);
         configs.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 1_000);
+        configs.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), 8_000);
+        // A broker that is stopped or cut off holds up a request for so long.
+        configs.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, 5_000);
+        // A new instance gets its share of the tasks at once, however long their changelogs are.
+        configs.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, Long.MAX_VALUE);
 
         var text = Serdes.String();
         var words = new StreamsBuilder();

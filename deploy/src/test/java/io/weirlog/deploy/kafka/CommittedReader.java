@@ -67,7 +67,8 @@ final class CommittedReader implements AutoCloseable {
         var ends = uncommitted.endOffsets(partitions);
         readUntil(
                 () -> "read only to " + positions() + " of " + ends,
-                () -> positions().equals(ends));
+                // The marker of a transaction that was still open lies beyond the end.
+                () -> ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue()));
     }
 
     private Map<TopicPartition, Long> positions() {

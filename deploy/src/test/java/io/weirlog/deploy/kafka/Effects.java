@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/// Counts what `Transfers` has written: number N of the inputs lay in partition N mod P, and has its result in
-/// partition N / P mod P. There each has to be once, and after those that lay before it in its input's partition.
+/// Counts what `Transfers` or `GrpcTransfers` has written: number N of the inputs lay in partition N mod P, and
+/// has its result in partition N / P mod P. There each has to be once, and after those that lay before it in
+/// its input's partition.
 final class Effects {
     /// What follows from one fault may be a million others.
     private static final int ANOMALIES_MAX = 100;

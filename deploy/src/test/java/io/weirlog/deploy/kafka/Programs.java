@@ -16,6 +16,8 @@ final class Programs {
     private static final Path HOME = Repository.ROOT.resolve("deploy/programs");
     /// Kafka Streams and Kafka Connect with all that they need.
     static final String CURRENT = HOME.resolve("target/lib") + "/*";
+    /// All that Weirlog ships, with its own Java client.
+    static final String WEIRLOG = Repository.ROOT.resolve("deploy/target/weirlog/lib") + "/*";
 
     /// What Kafka's clients need besides themselves.
     private static final List<String> CODECS = List.of("zstd-jni-", "lz4-java-", "snappy-java-", "slf4j-api-");
