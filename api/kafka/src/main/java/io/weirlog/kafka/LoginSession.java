@@ -39,6 +39,9 @@ final class LoginSession {
     private final boolean tls;
     private final long beganNanos;
     private ClientIdentity client;
+    /// Why the client's certificate stands for no user. Reported only if the client does not log in otherwise.
+    private Optional<LoginRefused> certificateRefusal = Optional.empty();
+
     private volatile State state = new State.Idle();
     /// Replaced by logins, and by checks of them.
     private final AtomicReference<Optional<Known>> known = new AtomicReference<>(Optional.empty());
@@ -106,12 +109,13 @@ final class LoginSession {
         }
         try {
             client = terms.logins().recognize(proved);
-        } catch (LoginRefused _) {
+        } catch (LoginRefused refused) {
+            certificateRefusal = Optional.of(refused);
             client = proved.unproved();
         }
     }
 
-    /// @param guard records a missing login
+    /// @param guard records a missing login, and a refused certificate
     /// @throws InvalidRequestException if the client has to log in before it asks for this
     void admit(ApiKeys api, Guard guard) {
         if (terms.mode() != AuthMode.ON || BEFORE_LOGIN.contains(api)) {
@@ -119,8 +123,11 @@ final class LoginSession {
         }
         if (isNobody()) {
             guard.missingLogin(client);
-            throw new InvalidRequestException("it asks for " + api.name
-                    + " and has not logged in: auth.mode is on, so clients need a security.protocol with SASL");
+            certificateRefusal.ifPresent(refused -> guard.refused(client, refused));
+            var why = certificateRefusal
+                    .map(refused -> String.valueOf(refused.getMessage()))
+                    .orElse("auth.mode is on, so clients need a security.protocol with SASL");
+            throw new InvalidRequestException("it asks for " + api.name + " and has not logged in: " + why);
         }
         checkStillHolds();
     }

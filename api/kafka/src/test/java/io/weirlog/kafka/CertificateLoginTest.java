@@ -1,0 +1,172 @@
+package io.weirlog.kafka;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.weirlog.client.AccessOperation;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.ResourceType;
+import io.weirlog.client.TlsOptions;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.tls.DevelopmentCa;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/// Kafka's clients show a certificate to a node with `auth.mode=on`.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(60)
+class CertificateLoginTest {
+    private static final DevelopmentCa.Validity VALID = new DevelopmentCa.Validity(Instant.now(), Duration.ofDays(1));
+    private static final DevelopmentCa AUTHORITY = DevelopmentCa.create("Test CA", VALID);
+
+    private static KafkaNode node;
+
+    /// The lines of one logger.
+    private static final class Lines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+        private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        private final Logger logger;
+
+        private Lines(String loggerName) {
+            logger = (Logger) LoggerFactory.getLogger(loggerName);
+            start();
+            logger.setLevel(Level.INFO);
+            logger.addAppender(this);
+        }
+
+        @Override
+        protected void append(ILoggingEvent line) {
+            lines.add(line.getFormattedMessage());
+        }
+
+        private void await(String part) throws InterruptedException {
+            var line = lines.poll(10, TimeUnit.SECONDS);
+            while (line != null && !line.contains(part)) {
+                line = lines.poll(10, TimeUnit.SECONDS);
+            }
+            assertTrue(line != null, logger.getName() + " does not say: " + part);
+        }
+
+        @Override
+        public void close() {
+            logger.detachAppender(this);
+            logger.setLevel(null);
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        var trusted = Files.writeString(folder.resolve("ca.crt"), AUTHORITY.certificatePem());
+        var own = AUTHORITY.node("app-root", List.of("127.0.0.1"), VALID);
+        var certificate = Files.writeString(folder.resolve("node.crt"), own.certificatePem());
+        var key = Files.writeString(folder.resolve("node.key"), own.keyPem());
+        node = KafkaNode.start(
+                KafkaNode.config(folder.resolve("data"))
+                        .withFlag(ConfigKeys.TLS_MODE, "on")
+                        .withFlag(ConfigKeys.TLS_CERTIFICATE, certificate.toString())
+                        .withFlag(ConfigKeys.TLS_KEY, key.toString())
+                        .withFlag(ConfigKeys.TLS_CLIENT_AUTH, "required")
+                        .withFlag(ConfigKeys.TLS_CA, trusted.toString())
+                        .withFlag(ConfigKeys.AUTH_MODE, "on")
+                        .withFlag(ConfigKeys.AUTH_SUPER_USERS, "root")
+                        .withFlag(ConfigKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L"),
+                WeirlogClient.builder().tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)));
+        node.create("orders", 1);
+        var access = node.client.admin().access();
+        access.createUser("ann", "secret".toCharArray());
+        var rule = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "orders");
+        access.alterRules(List.of(), List.of(rule), false);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static Map<String, Object> showing(String commonName) {
+        var own = AUTHORITY.client(commonName, VALID);
+        var configs = new HashMap<String, Object>();
+        configs.put("security.protocol", "SSL");
+        configs.put("ssl.truststore.type", "PEM");
+        configs.put("ssl.truststore.certificates", AUTHORITY.certificatePem());
+        configs.put("ssl.keystore.type", "PEM");
+        configs.put("ssl.keystore.certificate.chain", own.certificatePem());
+        configs.put("ssl.keystore.key", own.keyPem());
+        return configs;
+    }
+
+    private static RecordMetadata write(Map<String, Object> configs) throws ExecutionException, InterruptedException {
+        try (var producer = KafkaClients.producer(node, configs)) {
+            return producer.send(new ProducerRecord<>("orders", "one")).get();
+        }
+    }
+
+    @Test
+    void aCertificateHasTheRightsOfItsUser() throws Exception {
+        assertTrue(write(showing("app-Ann")).hasOffset());
+    }
+
+    @Test
+    void aUserWithoutTheRightIsRefused() {
+        var refused = assertThrows(ExecutionException.class, () -> write(showing("app-bob")));
+        assertInstanceOf(AuthorizationException.class, refused.getCause());
+    }
+
+    /// Kafka's protocol has no error for a client that does not use SASL, so only the broker can give the reason.
+    /// Runs first, because the port logs only one disconnection a minute.
+    @Test
+    @Order(1)
+    void aCertificateWithoutAMappingIsReportedByItsSubject() throws InterruptedException {
+        try (var log = new Lines(KafkaListener.class.getName());
+                var trail = new Lines("io.weirlog.trail")) {
+            var admin = Admins.of(node, showing("ann"));
+            try {
+                var names = admin.listTopics().names();
+                var reason = "the certificate of CN=ann stands for no user (auth.certificate.rules)";
+                log.await(reason);
+                trail.await(reason);
+                assertFalse(names.isDone());
+            } finally {
+                admin.close(Duration.ZERO);
+            }
+        }
+    }
+
+    @Test
+    void aCertificateWithoutAMappingDoesNotHinderAPassword() throws Exception {
+        var configs = showing("laptop");
+        configs.putAll(Logged.scram("SCRAM-SHA-256", "ann", "secret"));
+        configs.put("security.protocol", "SASL_SSL");
+        try (var trail = new Lines("io.weirlog.trail")) {
+            assertTrue(write(configs).hasOffset());
+            assertFalse(trail.lines.toString().contains("CN=laptop"), trail.lines::toString);
+        }
+    }
+}
