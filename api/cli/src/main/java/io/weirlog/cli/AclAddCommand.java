@@ -1,6 +1,11 @@
 package io.weirlog.cli;
 
 import com.google.gson.JsonObject;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.Admin;
+import io.weirlog.client.ResourceType;
+import io.weirlog.client.TopicListing;
+import io.weirlog.client.WeirlogException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -44,6 +49,7 @@ final class AclAddCommand implements Callable<Integer> {
         }
         try (var client = bootstrap.client()) {
             change.make(streams, client.admin().access(), List.of(), rules);
+            noteUnmatchedTopics(client.admin(), rules);
         }
         output.print(streams.out(), () -> AclChange.text(rules), () -> {
             var json = new JsonObject();
@@ -51,5 +57,36 @@ final class AclAddCommand implements Callable<Integer> {
             return json;
         });
         return ExitCode.OK;
+    }
+
+    /// A rule may be for topics that are created later, but its pattern may also be mistyped. The rules are stored
+    /// by now, so a failed lookup must not fail the command.
+    private void noteUnmatchedTopics(Admin admin, List<AccessRule> rules) {
+        var named = rules.stream()
+                .filter(rule -> rule.type() == ResourceType.TOPIC)
+                .filter(rule -> !rule.pattern().equals(AccessRule.ANY))
+                .toList();
+        if (named.isEmpty()) {
+            return;
+        }
+        try {
+            var topics = admin.listTopics().stream().map(TopicListing::name).toList();
+            named.stream()
+                    .filter(rule -> topics.stream().noneMatch(topic -> matches(rule, topic)))
+                    .map(AccessRule::pattern)
+                    .distinct()
+                    .forEach(pattern -> notice("'" + pattern
+                            + "' matches no topic that you may see now; the rule also applies to future topics"));
+        } catch (WeirlogException e) {
+            notice("the rules were added, but not compared with the existing topics: " + e.getMessage());
+        }
+    }
+
+    private static boolean matches(AccessRule rule, String topic) {
+        return rule.prefix() ? topic.startsWith(rule.resource()) : topic.equals(rule.resource());
+    }
+
+    private void notice(String text) {
+        streams.err().println("notice: " + ErrorLines.oneLine(text));
     }
 }

@@ -119,6 +119,21 @@ class AccessCommandsTest {
     }
 
     @Test
+    void aPatternThatMatchesNoTopicIsAddedWithANotice() {
+        node.create("bills-eu", 1);
+        var matching = withInput("", "acl add tom --read bills-eu --write bills-* --read * --group later");
+        assertEquals(0, matching.code());
+        assertEquals("", matching.err());
+        var mistyped = withInput("", "acl add tom --read bils-* --write bils-* --write bills");
+        assertEquals(0, mistyped.code());
+        var rest = " matches no topic that you may see now; the rule also applies to future topics";
+        assertEquals(
+                List.of("notice: 'bils-*'" + rest, "notice: 'bills'" + rest),
+                mistyped.err().lines().toList());
+        assertEquals("removed 7 rules:", done("acl remove tom --all").getFirst());
+    }
+
+    @Test
     void aRuleIsRemovedAsItWasAdded() {
         for (var host : List.of("2001:db8::1", "2001:DB8::/32", "10.0.0.0/8", "*")) {
             done("acl add ipv6 --read orders --host " + host);

@@ -70,10 +70,14 @@ class LoginTest {
     }
 
     private Console run(String line, String... login) {
+        return answering("", line, login);
+    }
+
+    private Console answering(String input, String line, String... login) {
         var arguments = new ArrayList<>(Arrays.asList(line.split(" ")));
         arguments.addAll(List.of("--bootstrap-server", node.clientAddress()));
         arguments.addAll(Arrays.asList(login));
-        return Console.runWithInput("", arguments.toArray(String[]::new));
+        return Console.runWithInput(input, arguments.toArray(String[]::new));
     }
 
     private List<String> done(String line, String... login) {
@@ -140,6 +144,52 @@ class LoginTest {
         assertEquals(
                 List.of("deleted user op; access rules that stay for that name: 1"),
                 done("user delete op", "--login", "op", "--login-password-file", file));
+    }
+
+    /// The login of a new user who may change rules, and nothing else.
+    private String[] operator(String name) {
+        done("acl add " + name + " --operation alter:cluster", "--token-file", adminToken.toString());
+        var created = done("token create " + name + " --expires-in 1h", "--token-file", adminToken.toString());
+        return new String[] {"--token", created.getFirst()};
+    }
+
+    @Test
+    void aChangeThatLocksItsAuthorOutNeedsAYes() {
+        var login = operator("olga");
+        var question = "Afterwards you cannot change access rules any more. Go on? [y/N] ";
+        var remove = "acl remove olga --operation alter:cluster";
+        for (var line : List.of(remove, "acl add olga --deny --operation all:cluster")) {
+            for (var answer : List.of("", "\n", "no\n")) {
+                assertEquals(
+                        new Console(1, "", question + "weirlog: nothing was changed: say yes, or give --yes\n"),
+                        answering(answer, line, login));
+            }
+        }
+        assertEquals("", run("acl add olga --group harmless", login).err());
+        var confirmed = answering("y\n", remove, login);
+        assertEquals(0, confirmed.code(), confirmed.err());
+        assertEquals(question, confirmed.err());
+        fails("'olga' has no right to ALTER", "acl add olga --operation alter:cluster", login);
+    }
+
+    @Test
+    void theOptionYesSkipsTheQuestion() {
+        var login = operator("otto");
+        var forced = run("acl add otto --deny --operation alter:cluster --yes", login);
+        assertEquals(0, forced.code(), forced.err());
+        assertEquals("", forced.err());
+        fails("'otto' has no right to ALTER", "acl add otto --group shop", login);
+    }
+
+    @Test
+    void addingARuleDoesNotRevealAHiddenTopic() {
+        var login = operator("oscar");
+        var hidden = run("acl add tom --read orders", login);
+        var missing = run("acl add tom --read absent", login);
+        assertEquals(0, hidden.code(), hidden.err());
+        assertTrue(hidden.err().contains("'orders' matches no topic that you may see"), hidden.err());
+        assertEquals(hidden.err().replace("orders", "absent"), missing.err());
+        assertEquals("", run("acl add oscar --read orders", login).err());
     }
 
     @Test
