@@ -79,6 +79,13 @@ record Chart(List<JsonObject> documents) {
         return new Chart(Documents.yaml(text(values)));
     }
 
+    /// @param name of a file of values in the chart's folder, as for `helm -f`
+    static Chart renderFile(String name) {
+        var template = new Helm(INSTALLED).template().withName(RELEASE).withNamespace(NAMESPACE);
+        var text = template.withValuesFile(FOLDER.resolve(name)).call();
+        return new Chart(Documents.yaml(text));
+    }
+
     static String text(String... values) {
         return text(INSTALLED, values);
     }

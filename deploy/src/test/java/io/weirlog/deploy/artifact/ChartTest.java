@@ -105,6 +105,25 @@ class ChartTest {
         }
     }
 
+    @Test
+    void theValuesForProductionSwitchProtectionOn() throws Exception {
+        var chart = Chart.renderFile("values-production.yaml");
+        for (var document : chart.documents()) {
+            Manifests.check(document);
+        }
+        var modes = Documents.objects(Chart.container(brokers(chart)), "env").stream()
+                .filter(one -> Documents.string(one, "name").equals("WEIRLOG_AUTH_MODE"))
+                .map(one -> Documents.string(one, "value"))
+                .toList();
+        assertEquals(List.of("on"), modes);
+        var kinds = chart.documents().stream()
+                .map(one -> Documents.string(one, "kind"))
+                .toList();
+        assertTrue(kinds.containsAll(List.of("Secret", "NetworkPolicy")), kinds::toString);
+        var apart = "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution";
+        assertEquals(1, Documents.objects(Chart.pod(brokers(chart)), apart).size());
+    }
+
     private static JsonObject brokers(Chart chart) {
         return chart.get("StatefulSet", "weirlog");
     }
