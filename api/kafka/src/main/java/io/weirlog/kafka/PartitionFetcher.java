@@ -28,13 +28,9 @@ import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reads single partitions for one Fetch request.
 final class PartitionFetcher {
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionFetcher.class);
-
     /// A smaller slice is copied into the answer: one call to the system for the whole answer instead of three.
     private static final int COPIED_SLICE_BYTES_MAX = 16 * 1024;
     /// Slices beyond this many bytes of an answer stay in their files until the connection takes them.
@@ -185,7 +181,7 @@ final class PartitionFetcher {
         try {
             return new Fetched(answer.setRecords(copy(data.slice())), Optional.empty(), more);
         } catch (IOException e) {
-            LOG.error("reading {} failed", id, e);
+            sources.reads().logFailure(id, e);
             return failed(wanted, Errors.KAFKA_STORAGE_ERROR);
         }
     }

@@ -9,6 +9,7 @@ import io.weirlog.replication.AppendResult;
 import io.weirlog.replication.PartitionView;
 import io.weirlog.server.produce.BatchOutcome;
 import io.weirlog.server.produce.BatchRefusal;
+import io.weirlog.server.request.ClientIdentity;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -26,7 +27,9 @@ final class ProduceAnswer {
 
     private final NamedPartitions partitions;
     private final ClusterView cluster;
+    private final InvalidBatches invalid;
     private final Acks acks;
+    private final ClientIdentity client;
     private final short version;
     private final ProduceResponseData data = new ProduceResponseData();
     /// One more than there are results to come, until all are expected.
@@ -34,11 +37,18 @@ final class ProduceAnswer {
 
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
 
-    ProduceAnswer(NamedPartitions partitions, ClusterView cluster, Acks acks, short version) {
+    ProduceAnswer(
+            NamedPartitions partitions,
+            ClusterView cluster,
+            InvalidBatches invalid,
+            Acks acks,
+            RequestContext context) {
         this.partitions = partitions;
         this.cluster = cluster;
+        this.invalid = invalid;
         this.acks = acks;
-        this.version = version;
+        this.client = context.client();
+        this.version = context.version();
     }
 
     void add(TopicProduceResponse topic) {
@@ -46,9 +56,9 @@ final class ProduceAnswer {
     }
 
     /// Waits for what becomes of one batch.
-    Expected expect(TopicPartition id, PartitionProduceResponse response) {
+    Expected expect(String topic, TopicPartition id, PartitionProduceResponse response) {
         missing.incrementAndGet();
-        return new Expected(id, response);
+        return new Expected(topic, id, response);
     }
 
     /// All are expected.
@@ -79,10 +89,12 @@ final class ProduceAnswer {
 
     /// One batch whose outcome has yet to come.
     final class Expected {
+        private final String topic;
         private final TopicPartition id;
         private final PartitionProduceResponse response;
 
-        private Expected(TopicPartition id, PartitionProduceResponse response) {
+        private Expected(String topic, TopicPartition id, PartitionProduceResponse response) {
+            this.topic = topic;
             this.id = id;
             this.response = response;
         }
@@ -109,6 +121,13 @@ final class ProduceAnswer {
             oneLess();
         }
 
+        /// In place of an outcome, for records that are refused before an append begins.
+        void rejected(Errors error, String why) {
+            invalid.report(client, topic, id.partition(), why);
+            response.setErrorCode(error.code()).setErrorMessage(why);
+            oneLess();
+        }
+
         private void appended(long baseOffset, long appendTimeMillis) {
             response.setBaseOffset(baseOffset);
             if (partitions.view(id) instanceof PartitionView.Leading leading) {
@@ -122,6 +141,7 @@ final class ProduceAnswer {
         private void refused(BatchRefusal refusal) {
             failed(KafkaErrors.of(refusal));
             if (refusal instanceof BatchRefusal.InvalidBatch(BatchVerdict.Invalid(var _, var message, var records))) {
+                invalid.report(client, topic, id.partition(), message);
                 // Clients tell the application of each record by itself.
                 response.setErrorMessage(message)
                         .setRecordErrors(records.stream()

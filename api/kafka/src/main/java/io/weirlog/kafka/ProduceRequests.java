@@ -34,6 +34,7 @@ final class ProduceRequests {
     private final ClusterView cluster;
     private final BatchAppends appends;
     private final ReplicationClock clock;
+    private final InvalidBatches invalid = new InvalidBatches();
 
     ProduceRequests(NamedPartitions partitions, ClusterView cluster, BatchAppends appends, ReplicationClock clock) {
         this.partitions = partitions;
@@ -49,7 +50,7 @@ final class ProduceRequests {
             throw Errors.INVALID_REQUIRED_ACKS.exception(
                     "a transaction needs acks=all: else it could be committed without these records");
         }
-        var answer = new ProduceAnswer(partitions, cluster, acks, context.version());
+        var answer = new ProduceAnswer(partitions, cluster, invalid, acks, context);
         var deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(acks, request.timeoutMs()));
         var terms = new Terms(acks, deadlineNanos, transactionalId);
         for (var topic : request.topicData()) {
@@ -63,14 +64,10 @@ final class ProduceRequests {
                         new PartitionProduceResponse().setIndex(data.index()).setBaseOffset(UNKNOWN_OFFSET);
                 told.partitionResponses().add(response);
                 var id = named.partition(data.index());
-                var batch = batch(data);
                 if (id.isEmpty()) {
                     response.setErrorCode(named.unknown().code());
-                } else if (batch.isEmpty()) {
-                    response.setErrorCode(Errors.INVALID_RECORD.code())
-                            .setErrorMessage("a partition's records are one batch, no less and no more");
                 } else {
-                    append(id.get(), batch.get(), terms, context, answer.expect(id.get(), response));
+                    offer(id.get(), bytes(data), terms, context, answer.expect(told.name(), id.get(), response));
                 }
             }
         }
@@ -93,17 +90,35 @@ final class ProduceRequests {
         };
     }
 
-    /// The bytes of the one batch; empty if there is none, or more than one. One that is cut short fails the checks
-    /// that all batches go through.
-    private static Optional<ByteBuffer> batch(PartitionProduceData data) {
-        if (!(data.records() instanceof MemoryRecords records) || records.sizeInBytes() == 0) {
-            return Optional.empty();
+    private static ByteBuffer bytes(PartitionProduceData data) {
+        return (data.records() instanceof MemoryRecords records ? records : MemoryRecords.EMPTY).buffer();
+    }
+
+    /// Appends the bytes if they are one batch. One that is cut short fails the checks that all batches go through.
+    private void offer(
+            TopicPartition id, ByteBuffer bytes, Terms terms, RequestContext context, ProduceAnswer.Expected expected) {
+        if (isOldFormat(bytes)) {
+            expected.rejected(
+                    Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT,
+                    "the message formats before Kafka 0.11 (magic 0 and 1) are not supported, only magic 2 is");
+        } else if (!bytes.hasRemaining() || isSeveral(bytes)) {
+            expected.rejected(Errors.INVALID_RECORD, "a partition's records are one batch, no less and no more");
+        } else {
+            append(id, bytes, terms, context, expected);
         }
-        var bytes = records.buffer();
-        var isSeveral = bytes.remaining() >= BatchFormat.PREFIX_BYTES
+    }
+
+    /// All formats have their magic byte at the same place. It is checked first, because old messages look like
+    /// several batches, or like one that is cut short, which producers would send again.
+    private static boolean isOldFormat(ByteBuffer bytes) {
+        return bytes.remaining() > BatchFormat.MAGIC_AT
+                && Byte.toUnsignedInt(bytes.get(bytes.position() + BatchFormat.MAGIC_AT)) < BatchFormat.MAGIC;
+    }
+
+    private static boolean isSeveral(ByteBuffer bytes) {
+        return bytes.remaining() >= BatchFormat.PREFIX_BYTES
                 && bytes.getInt(bytes.position() + BatchFormat.LENGTH_AT)
                         < bytes.remaining() - BatchFormat.PREFIX_BYTES;
-        return Optional.of(bytes).filter(_ -> !isSeveral);
     }
 
     private void append(

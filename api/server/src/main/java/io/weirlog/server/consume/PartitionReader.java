@@ -114,7 +114,7 @@ final class PartitionReader {
         try {
             slice.copyTo(bytes);
         } catch (IOException e) {
-            return new Decoded.Failed(ReadProblems.of(PartitionReads.refusal(id, e)));
+            return new Decoded.Failed(ReadProblems.of(reads.refusal(id, e)));
         }
         return decode(id, bytes.flip(), aborted, firstOffset, room);
     }

@@ -10,8 +10,10 @@ import io.weirlog.log.ReadResult;
 import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.replication.PartitionView;
 import io.weirlog.replication.Partitions;
+import io.weirlog.server.request.LogBudget;
 import io.weirlog.server.request.StillLeading;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,9 +34,11 @@ import org.slf4j.LoggerFactory;
 /// so the reader is told to look for it again.
 public final class PartitionReads {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReads.class);
+    private static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
 
     private final Partitions partitions;
     private final StillLeading leading;
+    private final LogBudget budget = new LogBudget(FAILURES_LOGGED_PER_MINUTE_MAX, Duration.ofMinutes(1));
 
     public PartitionReads(Partitions partitions) {
         this.partitions = partitions;
@@ -92,12 +96,20 @@ public final class PartitionReads {
         return Judged.surely(new ReadOutcome.Refused(refusal));
     }
 
-    static ReadRefusal.Unreadable refusal(TopicPartition id, IOException e) {
+    ReadRefusal.Unreadable refusal(TopicPartition id, IOException e) {
         if (SystemLimitException.isCauseOf(e)) {
             return new ReadRefusal.Overloaded("open files");
         }
-        LOG.error("reading {} failed", id, e);
+        logFailure(id, e);
         return new ReadRefusal.StorageFailed("it cannot be read");
+    }
+
+    /// Logs a failed read, also that of a slice which [#read] has returned. Clients repeat such reads without end,
+    /// so only some are logged.
+    public void logFailure(TopicPartition id, IOException failure) {
+        budget.take(System.nanoTime())
+                .ifPresent(leftOut ->
+                        LOG.error("reading {} failed; {} more failed reads were not logged", id, leftOut, failure));
     }
 
     private ReadOutcome readFollower(PartitionView.Following view, PartitionRead read) throws IOException {
