@@ -12,6 +12,7 @@ import io.weirlog.kafka.Exchange.Outcome;
 import io.weirlog.kafka.ServedApi.Course;
 import io.weirlog.kafka.Turns.Turn;
 import io.weirlog.replication.Handover;
+import io.weirlog.replication.ReplicationClock;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.tls.TlsFailure;
 import java.io.IOException;
@@ -34,13 +35,13 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
     private static final long ROOM_RETRY_MILLIS = 10;
-    private static final long LOOK_SECONDS = 5;
     /// As with Kafka's brokers; its clients go a minute earlier.
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
     /// Clients give up a request long before.
     private static final long UNREAD_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     private final KafkaListener port;
+    private final ReplicationClock clock;
     private final LoginSession session;
     private final ConnectedClients.Connection connected;
     private final FrameReader frames;
@@ -53,7 +54,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private boolean proceeding;
     private boolean drains;
     private boolean ended;
-    private long changedNanos = System.nanoTime();
+    private long changedNanos;
 
     /// The node is about to stop: no more requests are taken.
     record Drain() {}
@@ -66,17 +67,20 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             FrameReader frames,
             Exchange.Encoding encoding) {
         this.port = port;
+        this.clock = port.timing().clock();
         this.session = session;
         this.connected = connected;
         this.frames = frames;
         this.encoding = encoding;
-        this.pause = new QuotaPause(encoding.throttle(), session::client, frames);
+        this.pause = new QuotaPause(encoding.throttle(), session::client, frames, clock);
+        this.changedNanos = clock.nanoTime();
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
+        var intervalNanos = port.timing().lookInterval().toNanos();
         var looking = context.executor()
-                .scheduleWithFixedDelay(() -> look(context), LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+                .scheduleWithFixedDelay(() -> look(context), intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
         var _ = context.channel().closeFuture().addListener(_ -> looking.cancel(false));
     }
 
@@ -86,7 +90,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             ReferenceCountUtil.release(read);
             return;
         }
-        changedNanos = System.nanoTime();
+        changedNanos = clock.nanoTime();
         frames.add((ByteBuf) read);
         // Appends do what they can on this thread, once all that has come is with its partitions.
         Handover.within(() -> proceed(context));
@@ -123,7 +127,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             return next;
         }
         frames.expect(session.expected());
-        switch (frames.next(System.nanoTime())) {
+        switch (frames.next(clock.nanoTime())) {
             case FrameReader.Next.Whole(var frame) -> {
                 try {
                     next = Exchange.open(frame, port.apis(), session, encoding);
@@ -266,7 +270,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 .forEach(part -> context.write(part).addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
         var _ = context.write(parts.getLast()).addListener((ChannelFutureListener) sent -> {
             turns.sent();
-            changedNanos = System.nanoTime();
+            changedNanos = clock.nanoTime();
             if (sent.isSuccess()) {
                 proceed(context);
             } else {
@@ -277,7 +281,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /// Ends connections with which nothing happens any more.
     private void look(ChannelHandlerContext context) {
-        var nowNanos = System.nanoTime();
+        var nowNanos = clock.nanoTime();
         var unchangedNanos = nowNanos - changedNanos;
         if (!holdsBack() && frames.isLate(nowNanos)) {
             port.tell(session.client(), "it began a request that did not arrive in time");

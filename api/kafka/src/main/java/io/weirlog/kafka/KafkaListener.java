@@ -9,6 +9,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.weirlog.replication.ReplicationClock;
 import io.weirlog.server.Broker;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.node.ClientListener;
@@ -72,20 +73,28 @@ final class KafkaListener implements ClientListener {
     /// @param memory what requests hold from their first byte to their answer
     /// @param appends what batches hold that are not appended yet, those of other ports among them
     /// @param throttle charged for each request
+    /// @param timing for the time limits of connections
     record Bounds(
             ClientConnections connections,
             RequestMemory memory,
             RequestMemory appends,
             int requestBytesMax,
-            Throttle throttle) {
+            Throttle throttle,
+            Timing timing) {
         static Bounds of(ServedBroker broker) {
             return new Bounds(
                     broker.bounds().connections(),
                     broker.bounds().requests(),
                     broker.bounds().appends(),
                     broker.config().limits().maxRequestBytes(),
-                    broker.bounds().throttle());
+                    broker.bounds().throttle(),
+                    Timing.SYSTEM);
         }
+    }
+
+    /// @param lookInterval how often each connection checks its time limits; real time, whatever the clock says
+    record Timing(ReplicationClock clock, Duration lookInterval) {
+        static final Timing SYSTEM = new Timing(ReplicationClock.SYSTEM, Duration.ofSeconds(5));
     }
 
     /// @param tls empty: nothing is secured
@@ -175,6 +184,10 @@ final class KafkaListener implements ClientListener {
         return answering.meters();
     }
 
+    Timing timing() {
+        return bounds.timing();
+    }
+
     /// There is no word in this protocol for a broker that has too much to do: it reads no more appends meanwhile.
     boolean hasNoRoomForAppends(ClientIdentity client) {
         return bounds.appends().isFull(Optional.of(client));
@@ -182,7 +195,7 @@ final class KafkaListener implements ClientListener {
 
     /// Says in the log why a client was disconnected; not of each, where there are many.
     void tell(ClientIdentity client, String why) {
-        var leftOut = budget.take(System.nanoTime());
+        var leftOut = budget.take(timing().clock().nanoTime());
         if (leftOut.isPresent()) {
             LOG.warn(
                     "{} was disconnected from the port for Kafka's clients: {}; {} more were since the last time that"

@@ -1,6 +1,7 @@
 package io.weirlog.kafka;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.weirlog.replication.ReplicationClock;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;
 import java.time.Duration;
@@ -17,14 +18,16 @@ final class QuotaPause {
     private final Throttle throttle;
     private final Supplier<ClientIdentity> client;
     private final FrameReader frames;
+    private final ReplicationClock clock;
     private boolean on;
     private long endNanos;
 
     /// @param frames take what is read meanwhile
-    QuotaPause(Throttle throttle, Supplier<ClientIdentity> client, FrameReader frames) {
+    QuotaPause(Throttle throttle, Supplier<ClientIdentity> client, FrameReader frames, ReplicationClock clock) {
         this.throttle = throttle;
         this.client = client;
         this.frames = frames;
+        this.clock = clock;
     }
 
     boolean isOn() {
@@ -35,7 +38,7 @@ final class QuotaPause {
     ///
     /// @param over runs when the client may go on; not if the connection ends before
     void begin(ChannelHandlerContext context, Duration delay, Runnable over) {
-        endNanos = System.nanoTime() + delay.toNanos();
+        endNanos = clock.nanoTime() + delay.toNanos();
         if (!on) {
             on = true;
             lookLater(context, over, delay.toNanos());
@@ -51,7 +54,7 @@ final class QuotaPause {
         if (!context.channel().isActive()) {
             return;
         }
-        var nowNanos = System.nanoTime();
+        var nowNanos = clock.nanoTime();
         var leftNanos = Math.min(
                 endNanos - nowNanos, RequestQuota.owed(throttle, client.get()).toNanos());
         if (leftNanos <= 0) {

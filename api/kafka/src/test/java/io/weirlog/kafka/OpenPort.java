@@ -43,6 +43,12 @@ final class OpenPort implements AutoCloseable {
     }
 
     OpenPort(Throttle throttle, ServedApi<?>... rows) throws IOException {
+        this(throttle, KafkaListener.Timing.SYSTEM, 1000, rows);
+    }
+
+    OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, ServedApi<?>... rows)
+            throws IOException {
+        var limits = new NodeConfig.ClientLimits(connectionsMax, connectionsMax, 1000, 100);
         var apis = new ServedApis(List.of(rows));
         var requests = new RequestWatch(
                 new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
@@ -56,17 +62,17 @@ final class OpenPort implements AutoCloseable {
                         new LoginSession.Terms(
                                 NoLogins.NONE, AuthMode.OFF, () -> AccessImage.EMPTY, ReplicationClock.SYSTEM)),
                 new KafkaListener.Bounds(
-                        new ClientConnections(new NodeConfig.ClientLimits(1000, 1000, 1000, 100), registry),
-                        memory,
-                        appends,
-                        REQUEST_BYTES_MAX,
-                        throttle),
+                        new ClientConnections(limits, registry), memory, appends, REQUEST_BYTES_MAX, throttle, timing),
                 Optional.empty());
         listener.serve();
     }
 
     Wire connect() throws IOException {
         return new Wire(listener.port());
+    }
+
+    int connections() {
+        return (int) registry.get("weirlog.kafka.connections.open").gauge().value();
     }
 
     @Override

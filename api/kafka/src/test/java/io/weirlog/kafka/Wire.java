@@ -78,6 +78,12 @@ final class Wire implements AutoCloseable {
         }
     }
 
+    /// Closes with a reset, which leaves no port of this machine in TIME_WAIT.
+    void reset() throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();
