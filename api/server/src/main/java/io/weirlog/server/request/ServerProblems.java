@@ -313,7 +313,8 @@ public final class ServerProblems {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_NO_LEADER,
-                "the broker is starting and recovers its partitions: try again"));
+                "the broker is starting: it waits for a majority of the controllers, or recovers its partitions;"
+                        + " try again, and if this lasts, its log says which"));
     }
 
     public static Problem internalTopic(String topic) {
