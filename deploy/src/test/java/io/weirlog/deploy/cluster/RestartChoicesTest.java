@@ -1,24 +1,25 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.cluster.Restarts.BROKERS;
+import static io.weirlog.deploy.cluster.Restarts.PARTITIONS;
+import static io.weirlog.deploy.cluster.Restarts.RECORDS;
+import static io.weirlog.deploy.cluster.Restarts.assertAllLed;
+import static io.weirlog.deploy.cluster.Restarts.assertAllThere;
+import static io.weirlog.deploy.cluster.Restarts.copy;
+import static io.weirlog.deploy.cluster.Restarts.delete;
+import static io.weirlog.deploy.cluster.Restarts.leaderless;
+import static io.weirlog.deploy.cluster.Restarts.partitions;
+import static io.weirlog.deploy.cluster.Restarts.topics;
+import static io.weirlog.deploy.cluster.Restarts.write;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.HealthProblem;
-import io.weirlog.client.NewTopic;
-import io.weirlog.client.PartitionDescription;
-import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
-import io.weirlog.deploy.Run;
 import io.weirlog.testing.Sampled;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,20 +36,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// All nodes are killed at once. Some brokers come back with their disks, some with empty ones, some do not. Each
 /// partition must soon have a leader if one that came back holds all that was acknowledged, and none otherwise:
-/// then `cluster health` says so.
+/// then `cluster health` says why, and what each choice would lose. The controller runs apart and keeps its
+/// disk; [VoterRestartsTest] loses controllers too.
 ///
 /// The normal run plays a few cases; `-Dweirlog.restarts=all` plays all of them.
 @Sampled(3)
 @Timeout(3600)
 class RestartChoicesTest {
-    private static final int BROKERS = 3;
     private static final int CONTROLLER = 4;
-    private static final int PARTITIONS = 3;
-    private static final int RECORDS = 20;
     private static final int MIN_IN_SYNC_MAX = 2;
-    private static final Duration LEADER_MAX = Duration.ofSeconds(10);
     /// Longer than a session: who is away has been noticed, and whoever can be elected has been.
     private static final Duration UNDECIDED_MIN = Duration.ofSeconds(5);
+
+    private static final String ELECTED = "; an unclean election would take it";
 
     @TempDir
     private Path folder;
@@ -61,21 +62,6 @@ class RestartChoicesTest {
     /// @param complete the brokers that held all that was acknowledged when everything died
     /// @param written the values of each partition, in order
     private record Grave(Path disks, Set<Integer> complete, Map<String, List<String>> written) {}
-
-    /// Every durability, with and without a minimum of in-sync replicas that a single broker cannot reach.
-    private static List<NewTopic> topics() {
-        var topics = new ArrayList<NewTopic>();
-        for (var durability : List.of("fsync", "page-cache")) {
-            for (var minInSync : List.of("1", "2")) {
-                topics.add(new NewTopic(
-                        durability + "-" + minInSync,
-                        PARTITIONS,
-                        BROKERS,
-                        Map.of("durability", durability, "min.insync.replicas", minInSync)));
-            }
-        }
-        return topics;
-    }
 
     @Test
     void aLeaderIsFoundWhereverNothingIsLost() throws Exception {
@@ -156,26 +142,6 @@ class RestartChoicesTest {
         return new Grave(disks, complete, written);
     }
 
-    private static void write(WeirlogClient client, Map<String, List<String>> written, String which) throws Exception {
-        try (var producer = client.producer()) {
-            for (var topic : topics()) {
-                for (var partition = 0; partition < PARTITIONS; partition++) {
-                    var values = written.computeIfAbsent(topic.name() + "-" + partition, _ -> new ArrayList<>());
-                    for (var count = 0; count < RECORDS; count++) {
-                        var value = which + " " + count;
-                        producer.send(ProducerRecord.of(topic.name(), value).toPartition(partition))
-                                .get(30, TimeUnit.SECONDS);
-                        values.add(value);
-                    }
-                }
-            }
-        }
-    }
-
-    private static Stream<PartitionDescription> partitions(WeirlogClient client) {
-        return topics().stream().flatMap(topic -> client.admin().describeTopic(topic.name()).partitions().stream());
-    }
-
     private void play(Grave grave, List<Fate> fates, Path disks) throws Exception {
         copy(grave.disks(), disks);
         var back = new TreeSet<Integer>();
@@ -204,7 +170,7 @@ class RestartChoicesTest {
                     .requestTimeout(Duration.ofSeconds(5))
                     .build()) {
                 if (back.stream().anyMatch(grave.complete()::contains)) {
-                    assertAllLed(client, started);
+                    assertAllLed(client, running, started);
                     assertAllThere(client, grave.written(), running.size());
                     if (running.size() < MIN_IN_SYNC_MAX) {
                         var late = fates.indexOf(Fate.AWAY) + 1;
@@ -213,6 +179,7 @@ class RestartChoicesTest {
                     }
                 } else {
                     assertNoneLed(client, started);
+                    assertExplained(client, running.containsAll(grave.complete()), back, running);
                 }
             }
         } finally {
@@ -220,64 +187,55 @@ class RestartChoicesTest {
         }
     }
 
-    private static void assertAllLed(WeirlogClient client, long startedNanos) {
-        var leaderless = leaderless(client);
-        while (!leaderless.isEmpty()) {
-            assertTrue(System.nanoTime() - startedNanos < LEADER_MAX.toNanos(), "without a leader: " + leaderless);
-            leaderless = leaderless(client);
-        }
-    }
-
-    /// Nobody may lead who lacks what was acknowledged, however long one waits, and each is told with what to do.
+    /// Nobody may lead who lacks what was acknowledged, however long one waits.
     private static void assertNoneLed(WeirlogClient client, long startedNanos) {
         while (System.nanoTime() - startedNanos < UNDECIDED_MIN.toNanos()) {
             var leaderless = leaderless(client);
             assertEquals(topics().size() * PARTITIONS, leaderless.size(), () -> "leaders only for some: " + leaderless);
         }
-        var told = client.admin().checkHealth().stream()
-                .map(HealthProblem::toString)
-                .reduce("", (one, other) -> one + "\n" + other);
-        for (var topic : topics()) {
-            assertTrue(told.contains(topic.name()), () -> topic.name() + " is not told:" + told);
-        }
     }
 
-    private static List<String> leaderless(WeirlogClient client) {
-        try {
-            return topics().stream()
-                    .flatMap(topic -> client.admin().describeTopic(topic.name()).partitions().stream()
-                            .filter(partition -> partition.leader().isEmpty())
-                            .map(partition -> topic.name() + "-" + partition.partition()))
-                    .toList();
-        } catch (WeirlogException e) {
-            return List.of(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /// What was acknowledged just before the end may not have been noted as committed. With fewer replicas than
-    /// `min.insync.replicas` it is kept, and served once there are enough.
+    /// Health explains only the first ten partitions, which include the first of each topic.
     ///
-    /// @param running how many brokers there are; topics that need more are left out
-    private static void assertAllThere(WeirlogClient client, Map<String, List<String>> written, int running) {
+    /// @param isLost whether all complete replicas came back empty
+    /// @param behind the broker, if any, that came back with the first records only
+    private static void assertExplained(
+            WeirlogClient client, boolean isLost, Set<Integer> behind, Set<Integer> running) {
+        var told = client.admin().checkHealth().stream()
+                .filter(problem -> problem.kind().equals("LEADERLESS_PARTITIONS"))
+                .map(HealthProblem::message)
+                .collect(Collectors.joining("\n"));
+        var reason = isLost
+                ? "no replica is certain to have all its records: .*"
+                : "only brokers? .* all its records, and (is|are) out of service";
+        var choices = running.stream().map(id -> choice(id, behind)).collect(Collectors.toSet());
         for (var topic : topics()) {
-            if (Integer.parseInt(topic.configs().getOrDefault("min.insync.replicas", "1")) > running) {
-                continue;
-            }
-            for (var partition = 0; partition < PARTITIONS; partition++) {
-                var expected = written.getOrDefault(topic.name() + "-" + partition, List.of());
-                var found = new ArrayList<String>();
-                try (var consumer = client.consumer(ConsumerOptions.builder()
-                        .partition(topic.name(), partition, StartAt.earliest())
-                        .build())) {
-                    await(() -> topic.name() + " holds " + found, () -> {
-                        consumer.poll(Duration.ofMillis(200))
-                                .forEach(record -> found.add(record.valueText().orElse("")));
-                        return found.size() >= expected.size();
-                    });
-                }
-                assertEquals(expected, found, topic.name() + "-" + partition);
-            }
+            var heading = "  " + topic.name() + "-0: ";
+            var lines =
+                    told.lines().dropWhile(line -> !line.startsWith(heading)).toList();
+            assertTrue(!lines.isEmpty() && lines.getFirst().matches(heading + reason), told);
+            var logs = lines.stream()
+                    .skip(1)
+                    .takeWhile(line -> line.startsWith("    "))
+                    .map(String::strip)
+                    .toList();
+            assertEquals(
+                    choices,
+                    logs.stream().map(line -> line.replace(ELECTED, "")).collect(Collectors.toSet()),
+                    told);
+            assertTrue(logs.stream().anyMatch(line -> line.endsWith(ELECTED) && !line.contains("without")), told);
         }
+        assertTrue(told.endsWith("weirlog topic elect-leaders TOPIC --unclean"), told);
+    }
+
+    private static String choice(int id, Set<Integer> behind) {
+        if (behind.contains(id)) {
+            return "broker " + id + " ends at offset " + RECORDS;
+        }
+        return "broker " + id + " ends at offset 0"
+                + behind.stream()
+                        .map(fullest -> ", without " + RECORDS + " records that broker " + fullest + " has")
+                        .collect(Collectors.joining());
     }
 
     private static ServerProcesses processes(Path disks) {
@@ -289,22 +247,5 @@ class RestartChoicesTest {
     private static void startController(ServerProcesses servers) throws InterruptedException {
         servers.launchController(CONTROLLER);
         servers.awaitReady(CONTROLLER);
-    }
-
-    private static void copy(Path from, Path to) throws InterruptedException {
-        try (var copy = Run.of(new ProcessBuilder("cp", "-a", from.toString(), to.toString()))) {
-            copy.success();
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (var files = Files.walk(directory)) {
-                for (var file :
-                        files.sorted((one, other) -> other.compareTo(one)).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
     }
 }
