@@ -12,15 +12,17 @@ import java.util.stream.Collectors;
 /// Where in the product each known bug is put back.
 final class BugPatches {
     private static final String LIVENESS = "io.weirlog.metadata.controller.BrokerLiveness";
+    private static final String LEADER_ROLE = "io.weirlog.replication.LeaderRole";
+    private static final String FOLLOWER_ROLE = "io.weirlog.replication.FollowerRole";
 
     /// Roles in which one of many bugs may be put back.
     private static final List<Replacement> ROLES = List.of(
             new Replacement(
-                    "io.weirlog.replication.LeaderRole",
+                    LEADER_ROLE,
                     "io.weirlog.replication.core.LeaderPartition",
                     "io.weirlog.replication.core.BuggyLeader"),
             new Replacement(
-                    "io.weirlog.replication.FollowerRole",
+                    FOLLOWER_ROLE,
                     "io.weirlog.replication.core.FollowerPartition",
                     "io.weirlog.replication.core.BuggyFollower"));
 
@@ -104,6 +106,9 @@ final class BugPatches {
                 List.of(former("io.weirlog.replication.Partitions", "<init>", "isPresent", "isThrottled"));
             case TOPICS_OF_OLD_INDEX ->
                 List.of(former("io.weirlog.server.group.GroupKind", "follow", "at", "asTheyWere"));
+            case READS_JUDGED_BY_OLD_WATERMARK ->
+                List.of(former("io.weirlog.server.consume.PartitionReads", "readLeader", "comingEnd", "watermark"));
+            case LEADERSHIP_NOT_PROVED -> List.of(former(LEADER_ROLE, "confirm", "add", "confirmAtOnce"));
             // In the roles, in transactions, or in the simulated machines and quorum.
             default -> TransactionBugPatches.of(bug);
         };

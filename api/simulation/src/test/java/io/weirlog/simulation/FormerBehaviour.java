@@ -1,10 +1,13 @@
 package io.weirlog.simulation;
 
+import io.weirlog.common.Offset;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.replication.PartitionView;
 import io.weirlog.server.group.core.EndedTransaction;
 import io.weirlog.server.group.core.Topics;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /// What parts of the product once did, for the bug bank. Patched classes call it in place of a method; the first
 /// argument is the object that the method was called on.
@@ -34,5 +37,16 @@ public final class FormerBehaviour {
     /// [io.weirlog.replication.core.Bug#TOPICS_OF_OLD_INDEX]
     public static Topics asTheyWere(Object topics, long index) {
         return (Topics) topics;
+    }
+
+    /// [io.weirlog.replication.core.Bug#READS_JUDGED_BY_OLD_WATERMARK]
+    public static Offset watermark(Object view) {
+        return ((PartitionView.Leading) view).highWatermark();
+    }
+
+    /// [io.weirlog.replication.core.Bug#LEADERSHIP_NOT_PROVED]
+    public static boolean confirmAtOnce(Object requests, long deadlineNanos, CompletableFuture<Boolean> answer) {
+        answer.complete(true);
+        return false;
     }
 }

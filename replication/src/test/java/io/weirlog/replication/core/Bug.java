@@ -67,6 +67,10 @@ public enum Bug {
     UNLIMITED_MOVES_STAND_STILL,
     /// Coordinators of groups know the topics as of an older state of the metadata, and wait for the newer one.
     TOPICS_OF_OLD_INDEX,
+    /// KIP-207: a new leader judges reads by a watermark that still lags, and refuses readers that had caught up.
+    READS_JUDGED_BY_OLD_WATERMARK,
+    /// R3: a leader gives final answers without a proof of leadership, also after it was replaced.
+    LEADERSHIP_NOT_PROVED,
     /// KIP-890: a batch that comes after the end of its transaction begins one that nobody ends.
     TRANSACTION_BEGINS_UNCONFIRMED,
     /// That a transaction is open was said before its marker came, and counts for the batch after it.
