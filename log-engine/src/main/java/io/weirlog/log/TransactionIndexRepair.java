@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -60,7 +61,19 @@ final class TransactionIndexRepair {
                 parts.subList(0, parts.size() - 1),
                 parts.getFirst().segment().baseOffset(),
                 baseOffset);
-        TransactionIndex.write(context, baseOffset, LogProducers.replay(part, baseOffset, part.endOffset(), table));
-        context.storage().syncDirectory(context.directory());
+        replace(baseOffset, LogProducers.replay(part, baseOffset, part.endOffset(), table));
+    }
+
+    /// In one step (L7): after a crash a missing or shorter index would pass for a whole one.
+    private void replace(long baseOffset, List<AbortedTransaction> entries) throws IOException {
+        var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
+        if (entries.isEmpty()) {
+            context.storage().delete(file);
+            context.storage().syncDirectory(context.directory());
+            return;
+        }
+        var bytes = ByteBuffer.allocate(entries.size() * TransactionIndex.ENTRY_BYTES);
+        entries.forEach(entry -> TransactionIndex.put(bytes, entry));
+        SmallFiles.replace(context.storage(), file, bytes.flip());
     }
 }

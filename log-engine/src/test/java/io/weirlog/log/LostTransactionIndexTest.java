@@ -6,17 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// P3: aborted records stay aborted if a transaction index is lost or shortened while the log is closed.
@@ -42,16 +46,24 @@ class LostTransactionIndexTest {
     /// Each segment has two markers. The third transaction begins in the first segment and ends in the second.
     private void closeWithTwoSegments() throws IOException {
         try (var log = TestLogs.openLeader(directory, LogConfig.defaults())) {
-            write(log, 1);
-            abort(log, 1);
-            write(log, 2);
-            abort(log, 2);
-            write(log, 3);
-            log.roll();
-            abort(log, 3);
-            write(log, 4);
-            abort(log, 4);
+            writeTwoSegments(log);
         }
+    }
+
+    private static void writeTwoSegments(PartitionLog log) throws IOException {
+        write(log, 1);
+        abort(log, 1);
+        write(log, 2);
+        abort(log, 2);
+        write(log, 3);
+        log.roll();
+        abort(log, 3);
+        write(log, 4);
+        abort(log, 4);
+    }
+
+    private PartitionLog open(FaultyStorage disk) throws IOException {
+        return PartitionLog.open(disk, directory, TestLogs.IDENTITY, LogConfig.defaults());
     }
 
     private Path index(long baseOffset) {
@@ -113,6 +125,30 @@ class LostTransactionIndexTest {
         var last = LogFileNames.segmentFile(directory, SECOND_BASE, LogFileNames.LOG);
         Files.write(last, Arrays.copyOf(Files.readAllBytes(last), (int) Files.size(last) + 3));
         assertRebuilt(0, whole);
+    }
+
+    /// Without a clean stop nothing says how many entries the index had: only the file reveals its damage.
+    @ParameterizedTest
+    @EnumSource
+    void aCrashDuringTheRepairLosesNoEntry(LossMode mode) throws IOException {
+        var disk = new FaultyStorage(1);
+        disk.createDirectories(directory);
+        FaultyStorage damaged;
+        try (var log = open(disk)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            writeTwoSegments(log);
+            log.sync();
+            damaged = disk.recoverAs(LossMode.ALL_KEPT, 1);
+        }
+        damaged.flipBit(index(0), 0);
+        var crashes = new ArrayList<FaultyStorage>();
+        damaged.faults().onBoundary(_ -> crashes.add(damaged.recoverAs(mode, crashes.size())));
+        open(damaged).close();
+        for (var crashed : crashes) {
+            try (var log = open(crashed)) {
+                assertEquals(List.of(1L, 2L, 3L, 4L), abortedProducers(log));
+            }
+        }
     }
 
     @Test
