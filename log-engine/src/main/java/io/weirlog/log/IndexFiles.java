@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.DiskFull;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -26,6 +27,19 @@ final class IndexFiles {
             return found.get();
         }
         LOG.warn("{}: indexes are missing or damaged, making them anew", segment.file());
+        try {
+            return buildFinished(sizeBytes);
+        } catch (IOException e) {
+            if (!DiskFull.isCauseOf(e)) {
+                throw e;
+            }
+            // Reads go on while the disk is full (X2). Half-written files might pass for whole ones later.
+            delete();
+            return buildInMemory(sizeBytes);
+        }
+    }
+
+    private SegmentIndexes buildFinished(int sizeBytes) throws IOException {
         var rebuilt = build(sizeBytes);
         try {
             rebuilt.finish();
