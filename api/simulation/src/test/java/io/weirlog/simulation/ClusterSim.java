@@ -32,10 +32,12 @@ public final class ClusterSim {
     final SimTransactions transactions;
     final SimCommittedReaders committedReaders;
     final SimFaults faults;
+    final SimDamage damage;
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<TopicPartition> partitionIds = new ArrayList<>();
     private boolean calm;
     private boolean anyWiped;
+    private long lastStartMicros;
 
     /// What a run shows.
     ///
@@ -58,6 +60,7 @@ public final class ClusterSim {
         this.transactions = new SimTransactions(this);
         this.committedReaders = new SimCommittedReaders(this);
         this.faults = new SimFaults(this);
+        this.damage = new SimDamage(this, seed);
         for (var i = 0; i < plan.partitions(); i++) {
             partitionIds.add(new TopicPartition(TOPIC, i));
         }
@@ -101,7 +104,17 @@ public final class ClusterSim {
         anyWiped = true;
     }
 
+    void nodeStarted() {
+        lastStartMicros = world.nowMicros();
+    }
+
+    /// When the faults stopped. A broker that is down is a fault too.
+    long lastFaultMicros() {
+        return Math.max(plan.calmMicros(), lastStartMicros);
+    }
+
     void nodeEnded(SimNode node) {
+        damage.stopped(node);
         world.after(calm ? 100_000 : faults.downMicros(), () -> {
             if (!node.isRunning() && !node.isAway()) {
                 node.start();
@@ -132,6 +145,7 @@ public final class ClusterSim {
         transactions.start();
         committedReaders.start();
         world.after(2_000_000, faults::next);
+        damage.start();
         while (world.runNext(plan.calmMicros())) {}
         calm = true;
         world.say(() -> "calm");

@@ -42,7 +42,8 @@ final class SimLastFault {
         world.count("all end: " + fault);
         // Without a leader, these are not taken for complete: a partition waits for the others.
         var doubtful = nodes.stream()
-                .filter(node -> plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
+                .filter(node -> (plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
+                        || cluster.damage.afflicts(node))
                 .map(SimNode::id)
                 .toList();
         var underWay = metadata.underWay();

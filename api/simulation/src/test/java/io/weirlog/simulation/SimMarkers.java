@@ -22,6 +22,7 @@ final class SimMarkers {
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
+    private final TransactionDeadlines deadlines;
     private final Map<Key, Outcome> outcomes = new HashMap<>();
     private final Set<GroupsEnd> groupsEnds = new HashSet<>();
 
@@ -33,8 +34,9 @@ final class SimMarkers {
 
     private record Sent(TopicPartition partition, TransactionMarker marker, boolean epochRises) {}
 
-    SimMarkers(ClusterSim cluster) {
+    SimMarkers(ClusterSim cluster, TransactionDeadlines deadlines) {
         this.cluster = cluster;
+        this.deadlines = deadlines;
         this.world = cluster.world;
         this.random = world.random("markers");
     }
@@ -106,6 +108,10 @@ final class SimMarkers {
         if (outcome instanceof MarkerOutcome.AlreadyWritten && isForGroups(sent)) {
             var marker = sent.marker();
             groupsEnds.add(new GroupsEnd(sent.partition(), marker.producerId(), marker.coordinatorEpoch()));
+        }
+        if (isFinal(outcome)) {
+            var marker = sent.marker();
+            deadlines.ended(marker.producerId(), marker.coordinatorEpoch(), sent.partition(), world.nowMicros());
         }
         if (isFinal(outcome) && !isForGroups(sent)) {
             cluster.oracle.writers.markerAcknowledged(life, sent.partition(), sent.marker());

@@ -140,6 +140,10 @@ final class SimNode {
         return world.nowMicros() < slowUntilMicros ? micros + 50_000 + chance.nextInt(450_000) : micros;
     }
 
+    List<Path> folders() {
+        return folders;
+    }
+
     List<UUID> directories() {
         return directories;
     }
@@ -196,6 +200,7 @@ final class SimNode {
         // What it has of the metadata log begins at some snapshot.
         metadataPosition = random.nextInt(metadataPosition + 1);
         lives++;
+        cluster.nodeStarted();
         world.note("start", number, lives, 0);
         world.say(() -> "n" + number + " starts its life " + lives);
         var begun = new SimLife(cluster, this, disk, lives, metadataPosition);

@@ -30,7 +30,7 @@ final class SimRest {
     void restartWhereDisksFailed() {
         cluster.nodes().stream().filter(this::hasFailedDisk).forEach(node -> {
             world.count("node restarted by its operator");
-            node.kill();
+            cluster.damage.killAndRestore(node);
         });
         world.after(5_000_000, this::restartWhereDisksFailed);
     }

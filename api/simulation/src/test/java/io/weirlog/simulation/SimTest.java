@@ -14,11 +14,13 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /// Runs the cluster under as many seeds as asked for: `./check sim --seeds N`, or one of them with all that
 /// happens: `./check sim --seed S`.
 class SimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.sim.seeds", 2_000);
+    private static final int SEEDS_WITH_BOTH = Integer.getInteger("weirlog.sim.seeds", 200);
     private static final long FIRST = Long.getLong("weirlog.sim.first", 1);
     private static final int TRACES_MAX = 10;
     private static final Path TRACES = Path.of("target", "simulation");
@@ -38,11 +40,42 @@ class SimTest {
             new ClusterSim(only, new SimSwitches(), Optional.of(System.out)).run();
             return;
         }
+        sweep(LongStream.range(FIRST, FIRST + SEEDS).toArray());
+    }
+
+    /// Only one seed in fifteen has both.
+    @Test
+    @DisabledIfSystemProperty(named = "weirlog.sim.seed", matches = ".*", disabledReason = "one seed is replayed")
+    void transactionsAndGroupsWorkTogether() throws Exception {
+        var seeds = LongStream.iterate(FIRST, seed -> seed + 1)
+                .filter(SimTest::hasTransactionsAndGroups)
+                .limit(SEEDS_WITH_BOTH)
+                .toArray();
+        var outcomes = sweep(seeds);
+        System.out.printf(
+                "%d seeds with transactions and groups: %d transactions committed, %d aborted%n",
+                seeds.length,
+                times("transaction ended: COMMIT", outcomes),
+                times("transaction ended: ABORT", outcomes));
+    }
+
+    private static boolean hasTransactionsAndGroups(long seed) {
+        var plan = SimPlan.of(seed);
+        return plan.transactions() && plan.groups();
+    }
+
+    private static long times(String what, List<Outcome> outcomes) {
+        return outcomes.stream()
+                .mapToLong(outcome -> outcome instanceof Outcome.AtRest(var result)
+                        ? result.coverage().getOrDefault(what, 0L)
+                        : 0)
+                .sum();
+    }
+
+    /// Fails if a seed does.
+    private static List<Outcome> sweep(long[] seeds) throws IOException {
         var started = System.nanoTime();
-        var outcomes = LongStream.range(FIRST, FIRST + SEEDS)
-                .parallel()
-                .mapToObj(SimTest::outcome)
-                .toList();
+        var outcomes = LongStream.of(seeds).parallel().mapToObj(SimTest::outcome).toList();
         report(outcomes, (System.nanoTime() - started) / 1e9);
         var failures = outcomes.stream()
                 .flatMap(outcome -> outcome instanceof Outcome.Failed failed ? Stream.of(failed) : Stream.empty())
@@ -51,6 +84,7 @@ class SimTest {
                 System.out.printf("seed %d (again: ./check sim --seed %1$d): %s%n", failed.seed(), failed.what()));
         trace(failures);
         assertEquals(0, failures.size(), "seeds failed, see above; traces of the first are in " + TRACES);
+        return outcomes;
     }
 
     private static Outcome outcome(long seed) {

@@ -35,14 +35,16 @@ final class SimTransactions {
     /// How long a coordinator holds its answer to a leader, and how long that waits for it.
     private static final long HOLD_MILLIS = 1_000;
     private static final long ANSWER_MICROS_MAX = 1_500_000;
-    /// A transaction that nobody ends is over so long after its timeout, if no fault is in the way.
-    private static final long END_MICROS_MAX = 5_000_000;
+    /// Once all else is at rest, clients learn within this time that their transactions are over.
+    private static final long QUIET_MICROS_MAX =
+            SimTransactor.TIMEOUT_MILLIS_MAX * 1000L + TransactionDeadlines.END_MICROS_MAX;
 
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
     private final SimInternalTopic topic;
     private final SimMarkers markers;
+    private final TransactionDeadlines deadlines = new TransactionDeadlines();
     private final List<SimTransactor> producers = new ArrayList<>();
     private final Map<Long, SimTransaction> byValue = new HashMap<>();
     private long producerIds = FIRST_PRODUCER_ID;
@@ -53,7 +55,7 @@ final class SimTransactions {
         this.world = cluster.world;
         this.random = world.random("transactions");
         this.topic = new SimInternalTopic(cluster, InternalTopics.TRANSACTIONS, TOPIC);
-        this.markers = new SimMarkers(cluster);
+        this.markers = new SimMarkers(cluster, deadlines);
     }
 
     void setUp() {
@@ -130,8 +132,7 @@ final class SimTransactions {
                         .flatMap(id -> hanging(id).stream())
                         .findFirst());
         ClusterOracle.check(
-                unended.isEmpty()
-                        || world.nowMicros() < restMicros + SimTransactor.TIMEOUT_MILLIS_MAX * 1000L + END_MICROS_MAX,
+                unended.isEmpty() || world.nowMicros() < restMicros + QUIET_MICROS_MAX,
                 "P4: %s, long after its timeout",
                 unended.orElse(""));
         return unended;
@@ -193,8 +194,14 @@ final class SimTransactions {
                 .anyMatch(cluster::isLeftWithoutReplicas);
     }
 
-    /// Clients were told the truth.
+    /// Transactions have ended in time, and clients were told the truth.
     void checkEnd() {
+        if (!isLeftWithoutCoordinators()) {
+            deadlines.check(
+                    cluster.lastFaultMicros(),
+                    world.nowMicros(),
+                    id -> cluster.partitionIds().contains(id) && cluster.isLeftWithoutReplicas(id));
+        }
         var mayMissMarkers = isLeftWithoutCoordinators() || lacksLeadersForMarkers();
         for (var transaction : producers.stream()
                 .flatMap(producer -> producer.transactions().stream())
@@ -238,11 +245,26 @@ final class SimTransactions {
                         .filter(SimLife::isOpen)
                         .ifPresent(life -> life.here(() -> {
                             var _ = life.transactions().ask(id, request).thenAccept(reply -> {
+                                if (life.isAlive()) {
+                                    noteOpening(id, request, reply);
+                                }
                                 if (life.isAlive() && !isLost) {
                                     world.after(cluster.network.delay(), () -> answer.accept(reply));
                                 }
                             });
                         })));
+    }
+
+    private void noteOpening(String id, TransactionRequest request, Answer<TransactionReply> reply) {
+        if (request instanceof TransactionRequest.Confirm(var _, var producer, var partitions, var _, var _)
+                && reply instanceof Answer.Given<TransactionReply>(TransactionReply.Open(var number))) {
+            var owner = producers.stream()
+                    .filter(transactor -> transactor.id.equals(id))
+                    .findFirst()
+                    .orElseThrow();
+            partitions.forEach(partition ->
+                    deadlines.open(producer.id(), number, partition, owner.timeoutMillis, world.nowMicros()));
+        }
     }
 
     /// What a broker asks with that has got something of this transaction. The answer may be old when it comes.

@@ -1,0 +1,180 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.StoredLog;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.replication.PartitionView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Damages files of stopped brokers: indexes, snapshots of producers, and the synced end of logs. Brokers must
+/// rebuild the former (X2, P2) and fetch the latter again (L3). Batches are damaged once for each partition at
+/// most, so that another replica has them.
+final class SimDamage {
+    /// Lower seeds have no damage, so that those in `bug-seeds.txt` still find their bugs.
+    private static final long FIRST_SEED = 2_500;
+
+    private final ClusterSim cluster;
+    private final SimWorld world;
+    private final Random random;
+    private final boolean isOn;
+    private final List<Backup> backups = new ArrayList<>();
+
+    private record Replica(SimNode node, TopicPartition id, Path directory) {}
+
+    /// The files of a replica just before its batches were damaged, by name.
+    private record Backup(Replica replica, Map<String, ByteBuffer> files) {}
+
+    SimDamage(ClusterSim cluster, long seed) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.random = world.random("damage");
+        this.isOn = seed >= FIRST_SEED && random.nextInt(3) == 0;
+    }
+
+    /// Stops a broker now and then, also in runs whose other faults stop none.
+    void start() {
+        if (!isOn) {
+            return;
+        }
+        world.after(2_000_000 + random.nextInt(5_000_000), () -> {
+            if (cluster.isCalm()) {
+                return;
+            }
+            start();
+            var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
+            if (random.nextBoolean()) {
+                node.stopCleanly();
+            } else {
+                node.kill();
+            }
+        });
+    }
+
+    /// To be called when a life has ended, before the next one begins.
+    void stopped(SimNode node) {
+        if (!isOn || cluster.isCalm()) {
+            return;
+        }
+        try {
+            for (var replica : replicasOn(node)) {
+                damage(replica);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Replica> replicasOn(SimNode node) {
+        var replicas = new ArrayList<Replica>();
+        for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
+            for (var partition : topic.partitions()) {
+                var id = new TopicPartition(topic.id(), partition.partition());
+                node.folders().stream()
+                        .map(folder -> folder.resolve(topic.name() + "-" + id.partition()))
+                        .filter(node.disk()::exists)
+                        .forEach(directory -> replicas.add(new Replica(node, id, directory)));
+            }
+        }
+        return replicas;
+    }
+
+    private void damage(Replica replica) throws IOException {
+        var log = new StoredLog(replica.node().disk(), replica.directory(), random);
+        if (random.nextBoolean()) {
+            note("index", replica, log.damageIndex());
+        }
+        if (random.nextBoolean()) {
+            note("transaction index", replica, log.damageTransactionIndex());
+        }
+        if (random.nextBoolean()) {
+            note("snapshot of producers", replica, log.damageSnapshot());
+        }
+        if (random.nextInt(6) == 0
+                && backups.stream().noneMatch(backup -> backup.replica().id().equals(replica.id()))) {
+            var backup = backUp(replica);
+            var done = log.damageTail();
+            done.ifPresent(_ -> backups.add(backup));
+            note("end of a log", replica, done);
+        }
+    }
+
+    private void note(String kind, Replica replica, Optional<String> done) {
+        done.ifPresent(what -> {
+            world.count("damaged: " + kind);
+            world.note(what, replica.node().number(), 0, 0);
+            world.say(() -> "damage on " + replica.node() + ": " + what);
+        });
+    }
+
+    private static Backup backUp(Replica replica) throws IOException {
+        var disk = replica.node().disk();
+        var files = new TreeMap<String, ByteBuffer>();
+        for (var name : disk.list(replica.directory())) {
+            files.put(name, ByteBuffer.wrap(disk.content(replica.directory().resolve(name))));
+        }
+        return new Backup(replica, files);
+    }
+
+    /// Whether a log of this broker is out of service because it is damaged.
+    boolean afflicts(SimNode node) {
+        return damagedOn(node).findAny().isPresent();
+    }
+
+    private Stream<Backup> damagedOn(SimNode node) {
+        return backups.stream()
+                .filter(backup -> backup.replica().node() == node)
+                .filter(backup -> node.life()
+                                        .flatMap(life -> life.view(backup.replica().id()))
+                                        .orElse(null)
+                                instanceof PartitionView.Failed(var message)
+                        && message.contains("damaged"));
+    }
+
+    /// An operator kills a broker. The last complete replica stays out of service if it is damaged, so the
+    /// operator restores that one from a copy. All others must recover without help.
+    void killAndRestore(SimNode node) {
+        var needed = damagedOn(node).filter(backup -> isLast(backup.replica())).toList();
+        node.kill();
+        try {
+            for (var backup : needed) {
+                world.count("damaged log restored by its operator");
+                world.say(() -> node + " gets " + backup.replica().directory() + " back from a copy");
+                restore(node.disk(), backup.replica().directory(), backup.files());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean isLast(Replica replica) {
+        var image = MetadataImage.of(cluster.metadata.latest())
+                .partition(replica.id())
+                .orElseThrow();
+        return Stream.concat(image.inSyncReplicas().stream(), image.eligibleLeaderReplicas().stream())
+                .allMatch(replica.node().id()::equals);
+    }
+
+    private static void restore(FaultyStorage disk, Path directory, Map<String, ByteBuffer> files) throws IOException {
+        for (var name : disk.list(directory)) {
+            disk.delete(directory.resolve(name));
+        }
+        for (var file : files.entrySet()) {
+            try (var out = disk.openForWrite(directory.resolve(file.getKey()))) {
+                out.write(0, file.getValue().duplicate());
+                out.syncData();
+            }
+        }
+        disk.syncDirectory(directory);
+    }
+}
