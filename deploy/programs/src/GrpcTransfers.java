@@ -25,8 +25,9 @@ public final class GrpcTransfers {
                 .isolation(Isolation.READ_COMMITTED)
                 .sessionTimeout(Duration.ofSeconds(6))
                 .build();
-        var transactions =
-                TransactionOptions.builder(args[4]).timeout(Duration.ofSeconds(8)).build();
+        var transactions = TransactionOptions.builder(args[4])
+                .timeout(Duration.ofSeconds(8))
+                .build();
         try (var client = WeirlogClient.connect(args[0].split(","));
                 var consumer = client.groupConsumer(group)) {
             while (true) {

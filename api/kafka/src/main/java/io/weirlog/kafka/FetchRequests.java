@@ -64,7 +64,8 @@ final class FetchRequests {
 
     private CompletableFuture<Reply> beginElsewhere(PendingFetch pending) {
         try {
-            return CompletableFuture.supplyAsync(pending::begin, means.executor()).thenCompose(reply -> reply);
+            return CompletableFuture.supplyAsync(pending::begin, means.executor())
+                    .thenCompose(reply -> reply);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(new Reply.End("the node stops"));
         }

@@ -38,8 +38,10 @@ final class NamedPartitions {
     /// Whether the offset lies before the segment that is being written.
     boolean isInOlderSegment(TopicPartition id, long offset) {
         return switch (view(id)) {
-            case PartitionView.Leading leading -> offset < leading.log().activeSegmentStart().value();
-            case PartitionView.Following following -> offset < following.log().activeSegmentStart().value();
+            case PartitionView.Leading leading ->
+                offset < leading.log().activeSegmentStart().value();
+            case PartitionView.Following following ->
+                offset < following.log().activeSegmentStart().value();
             case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> false;
         };
     }

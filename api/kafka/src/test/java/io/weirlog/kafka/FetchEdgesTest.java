@@ -106,7 +106,8 @@ class FetchEdgesTest {
         node.create("rolled", 1, Map.of("segment.bytes", "1048576"));
         try (var client = node.connect()) {
             for (var batch = 0; batch < 3; batch++) {
-                client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce("rolled", -1, Samples.records("v".repeat(600_000))));
+                client.ask(
+                        ApiKeys.PRODUCE, VERSION, Samples.produce("rolled", -1, Samples.records("v".repeat(600_000))));
             }
             for (var offset : List.of(0L, 2L, 1L)) {
                 var wanted = new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1);

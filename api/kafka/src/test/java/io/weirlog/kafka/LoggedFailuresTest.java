@@ -74,7 +74,8 @@ class LoggedFailuresTest {
         for (var i = 0; i < 3 * InvalidBatches.LINES_PER_MINUTE_MAX; i++) {
             assertEquals(Errors.CORRUPT_MESSAGE, produce(TOPIC, damaged));
         }
-        assertEquals(InvalidBatches.LINES_PER_MINUTE_MAX, log.containing(REFUSED).size());
+        assertEquals(
+                InvalidBatches.LINES_PER_MINUTE_MAX, log.containing(REFUSED).size());
         assertEquals(Errors.NONE, produce(TOPIC, Samples.records("value")));
     }
 
@@ -91,7 +92,8 @@ class LoggedFailuresTest {
                 sent++;
             }
         }
-        assertEquals(sent, log.containing(REFUSED + ": the message formats before").size());
+        assertEquals(
+                sent, log.containing(REFUSED + ": the message formats before").size());
         assertEquals(List.of(), log.containing(SECRET));
         assertEquals(0, Samples.fetched(client, TOPIC).highWatermark());
     }

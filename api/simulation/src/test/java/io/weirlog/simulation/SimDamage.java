@@ -135,7 +135,8 @@ final class SimDamage {
         return backups.stream()
                 .filter(backup -> backup.replica().node() == node)
                 .filter(backup -> node.life()
-                                        .flatMap(life -> life.view(backup.replica().id()))
+                                        .flatMap(life ->
+                                                life.view(backup.replica().id()))
                                         .orElse(null)
                                 instanceof PartitionView.Failed(var message)
                         && message.contains("damaged"));

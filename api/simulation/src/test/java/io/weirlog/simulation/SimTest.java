@@ -75,7 +75,8 @@ class SimTest {
     /// Fails if a seed does.
     private static List<Outcome> sweep(long[] seeds) throws IOException {
         var started = System.nanoTime();
-        var outcomes = LongStream.of(seeds).parallel().mapToObj(SimTest::outcome).toList();
+        var outcomes =
+                LongStream.of(seeds).parallel().mapToObj(SimTest::outcome).toList();
         report(outcomes, (System.nanoTime() - started) / 1e9);
         var failures = outcomes.stream()
                 .flatMap(outcome -> outcome instanceof Outcome.Failed failed ? Stream.of(failed) : Stream.empty())

@@ -91,7 +91,8 @@ final class Restarts {
             return topics().stream()
                     .flatMap(topic -> client.admin().describeTopic(topic.name()).partitions().stream()
                             .filter(partition -> partition.leader().stream()
-                                    .noneMatch(leader -> brokers.test(leader.broker().value())))
+                                    .noneMatch(leader ->
+                                            brokers.test(leader.broker().value())))
                             .map(partition -> topic.name() + "-" + partition.partition()))
                     .toList();
         } catch (WeirlogException e) {
