@@ -63,12 +63,11 @@ final class FetchRequests {
     }
 
     private CompletableFuture<Reply> beginElsewhere(PendingFetch pending) {
-        try {
-            return CompletableFuture.supplyAsync(pending::begin, means.executor())
-                    .thenCompose(reply -> reply);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(new Reply.End("the node stops"));
-        }
+        return CompletableFuture.completedFuture(pending)
+                .thenComposeAsync(PendingFetch::begin, means.executor())
+                .exceptionallyCompose(failure -> failure.getCause() instanceof RejectedExecutionException
+                        ? CompletableFuture.<Reply>completedFuture(new Reply.End("the node stops"))
+                        : CompletableFuture.<Reply>failedFuture(failure));
     }
 
     /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that

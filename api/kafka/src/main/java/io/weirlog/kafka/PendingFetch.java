@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// reads them again.
 final class PendingFetch {
     private static final long WAIT_MILLIS_MAX = 60_000;
+    /// More would keep the network's thread from its other connections.
+    private static final int IN_PLACE_PARTITIONS_MAX = 100;
 
     private final Means means;
     private final FetchRequestData request;
@@ -134,7 +136,8 @@ final class PendingFetch {
                 .toList();
         // What has just been written is in memory, so the connection's thread hardly ever waits for the disk. Where
         // there are several, one that hangs must not stop the clients of the others, who share that thread.
-        var reader = means.oneDisk() ? context.connection().thread() : means.executor();
+        var inPlace = means.oneDisk() && found.size() <= IN_PLACE_PARTITIONS_MAX;
+        var reader = inPlace ? context.connection().thread() : means.executor();
         var _ = next.thenRunAsync(
                         () -> {
                             watches.forEach(Partitions.Watch::close);
