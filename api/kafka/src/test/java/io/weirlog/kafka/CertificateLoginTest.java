@@ -44,7 +44,9 @@ import org.slf4j.LoggerFactory;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(60)
 class CertificateLoginTest {
+    @SuppressWarnings("TimeInStaticInitializer") // The certificates are for this run.
     private static final DevelopmentCa.Validity VALID = new DevelopmentCa.Validity(Instant.now(), Duration.ofDays(1));
+
     private static final DevelopmentCa AUTHORITY = DevelopmentCa.create("Test CA", VALID);
 
     private static KafkaNode node;
