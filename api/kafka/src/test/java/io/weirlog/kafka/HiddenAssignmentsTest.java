@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.weirlog.client.AccessOperation;
@@ -15,7 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -123,7 +127,20 @@ class HiddenAssignmentsTest {
                         client.ask(ApiKeys.DESCRIBE_GROUPS, 5, request).data();
                 var metadata = answer.groups().getFirst().members().getFirst().memberMetadata();
                 assertFalse(new String(metadata, StandardCharsets.ISO_8859_1).contains("payroll"));
+                closeWithoutRight(consumer);
             }
+        }
+    }
+
+    /// A consumer that has asked for metadata meanwhile reports the lost right when it closes.
+    private static void closeWithoutRight(Consumer<?, ?> consumer) {
+        try {
+            consumer.close();
+        } catch (KafkaException e) {
+            assertEquals(
+                    Set.of("payroll"),
+                    assertInstanceOf(TopicAuthorizationException.class, e.getCause())
+                            .unauthorizedTopics());
         }
     }
 }

@@ -92,7 +92,8 @@ class ShellCommandsTest {
         assertTrue(run(ConsoleConsumer::main, inGroup).lines().toList().containsAll(events));
         assertContains("shoppers", run(ConsumerGroupCommand::main, "--list"));
         var ofGroup = new String[] {"--group", "shoppers"};
-        assertEquals(List.of("0", "0", "0"), lags(run(ConsumerGroupCommand::main, with(ofGroup, "--describe"))));
+        // The consumer may have ended before it had a position in a partition without records.
+        assertEquals(Set.of("0"), Set.copyOf(lags(run(ConsumerGroupCommand::main, with(ofGroup, "--describe")))));
         assertContains("Empty", run(ConsumerGroupCommand::main, with(ofGroup, "--describe", "--state")));
         var reset = with(with(ofGroup, ofTopic), "--reset-offsets", "--to-earliest", "--execute");
         assertContains("quickstart-events", run(ConsumerGroupCommand::main, reset));
