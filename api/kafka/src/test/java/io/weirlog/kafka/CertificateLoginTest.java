@@ -1,14 +1,12 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
@@ -23,10 +21,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -38,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /// Kafka's clients show a certificate to a node with `auth.mode=on`.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -50,38 +44,6 @@ class CertificateLoginTest {
     private static final DevelopmentCa AUTHORITY = DevelopmentCa.create("Test CA", VALID);
 
     private static KafkaNode node;
-
-    /// The lines of one logger.
-    private static final class Lines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-        private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        private final Logger logger;
-
-        private Lines(String loggerName) {
-            logger = (Logger) LoggerFactory.getLogger(loggerName);
-            start();
-            logger.setLevel(Level.INFO);
-            logger.addAppender(this);
-        }
-
-        @Override
-        protected void append(ILoggingEvent line) {
-            lines.add(line.getFormattedMessage());
-        }
-
-        private void await(String part) throws InterruptedException {
-            var line = lines.poll(10, TimeUnit.SECONDS);
-            while (line != null && !line.contains(part)) {
-                line = lines.poll(10, TimeUnit.SECONDS);
-            }
-            assertTrue(line != null, logger.getName() + " does not say: " + part);
-        }
-
-        @Override
-        public void close() {
-            logger.detachAppender(this);
-            logger.setLevel(null);
-        }
-    }
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
@@ -145,15 +107,15 @@ class CertificateLoginTest {
     /// Runs first, because the port logs only one disconnection a minute.
     @Test
     @Order(1)
-    void aCertificateWithoutAMappingIsReportedByItsSubject() throws InterruptedException {
-        try (var log = new Lines(KafkaListener.class.getName());
-                var trail = new Lines("io.weirlog.trail")) {
+    void aCertificateWithoutAMappingIsReportedByItsSubject() {
+        try (var log = LogLines.collect();
+                var trail = LogLines.trail()) {
             var admin = Admins.of(node, showing("ann"));
             try {
                 var names = admin.listTopics().names();
                 var reason = "the certificate of CN=ann stands for no user (auth.certificate.rules)";
-                log.await(reason);
-                trail.await(reason);
+                await(() -> log.containing("was disconnected").toString().contains(reason));
+                await(() -> !trail.containing(reason).isEmpty());
                 assertFalse(names.isDone());
             } finally {
                 admin.close(Duration.ZERO);
@@ -166,9 +128,9 @@ class CertificateLoginTest {
         var configs = showing("laptop");
         configs.putAll(Logged.scram("SCRAM-SHA-256", "ann", "secret"));
         configs.put("security.protocol", "SASL_SSL");
-        try (var trail = new Lines("io.weirlog.trail")) {
+        try (var trail = LogLines.trail()) {
             assertTrue(write(configs).hasOffset());
-            assertFalse(trail.lines.toString().contains("CN=laptop"), trail.lines::toString);
+            assertEquals(List.of(), trail.containing("CN=laptop"));
         }
     }
 }
