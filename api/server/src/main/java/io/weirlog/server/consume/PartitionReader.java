@@ -7,6 +7,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.request.AbortedBatches;
+import io.weirlog.server.request.LogBudget;
 import io.weirlog.server.request.RecordCodec;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
@@ -28,11 +29,15 @@ import org.slf4j.LoggerFactory;
 /// Reads this broker's partitions for gRPC clients: what [PartitionReads] says in the contract's words, and batches as
 /// plain records.
 final class PartitionReader {
+    static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
 
     private final PartitionReads reads;
     private final ReadProblems problems;
     private final Unpacking unpacking;
+    /// Clients repeat the read of a damaged batch without end.
+    private final LogBudget budget = new LogBudget(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
 
     PartitionReader(TopicLookup topics, PartitionReads reads, int decompressedBytesMax) {
         this.reads = reads;
@@ -143,7 +148,13 @@ final class PartitionReader {
                     .orElseGet(
                             () -> new Decoded.Failed(ServerProblems.overloaded("memory for records to be unpacked")));
         } catch (MalformedBatchException e) {
-            LOG.error("a batch of {} at or after offset {} cannot be decoded", id, firstOffset, e);
+            budget.take(System.nanoTime())
+                    .ifPresent(leftOut -> LOG.error(
+                            "a batch of {} at or after offset {} cannot be decoded; {} more such reads were not logged",
+                            id,
+                            firstOffset,
+                            leftOut,
+                            e));
             return new Decoded.Failed(Problems.problem(
                     Status.Code.DATA_LOSS,
                     ErrorReason.ERROR_REASON_LOG_CORRUPT,
