@@ -10,7 +10,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.weirlog.replication.ReplicationClock;
-import io.weirlog.server.Broker;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.node.ClientListener;
 import io.weirlog.server.node.ServedBroker;
@@ -47,9 +46,10 @@ final class KafkaListener implements ClientListener {
 
     /// What answers requests.
     ///
+    /// @param listener the port's name in the list of clients and in the audit trail
     /// @param executor for requests whose handlers may block
     /// @param login how clients are let in
-    record Answering(ServedApis apis, Executor executor, PortMeters meters, LoginSession.Terms login) {
+    record Answering(String listener, ServedApis apis, Executor executor, PortMeters meters, LoginSession.Terms login) {
         static Answering of(ServedBroker broker) {
             var mode = broker.config().network().auth().mode();
             return of(broker, broker.guard(), mode);
@@ -63,7 +63,7 @@ final class KafkaListener implements ClientListener {
                     broker.logins(), mode, () -> broker.topics().image().access(), means.clock());
             var apis = ServedApis.of(broker, guard);
             var meters = new PortMeters(apis, means.requests(), means.meters(), broker.listener());
-            return new Answering(apis, means.executor(), meters, login);
+            return new Answering(broker.listener(), apis, means.executor(), meters, login);
         }
     }
 
@@ -126,7 +126,7 @@ final class KafkaListener implements ClientListener {
     private final class Connections extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            var client = ClientIdentity.at(Broker.KAFKA_LISTENER, Optional.ofNullable(channel.remoteAddress()));
+            var client = ClientIdentity.at(answering.listener(), Optional.ofNullable(channel.remoteAddress()));
             switch (bounds.connections().tryEnter(client)) {
                 case ClientConnections.Entry.Open(var leave) -> {
                     var _ = channel.closeFuture().addListener(_ -> leave.run());

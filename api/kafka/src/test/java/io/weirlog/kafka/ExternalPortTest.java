@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Clients inside and outside of a network reach the same brokers at different addresses.
 @Timeout(120)
 class ExternalPortTest {
+    private static final Pattern KAFKA_CLIENT =
+            Pattern.compile("\"listener\": *\"(kafka[^\"]*)\"[^}]*\"connections\": *(\\d+)");
+
     @Test
     void theClientsOfEachPortAreSentToTheirOwnAddresses(@TempDir Path folder) throws Exception {
         var ports = FreePorts.next(2);
@@ -48,7 +52,7 @@ class ExternalPortTest {
     }
 
     @Test
-    void eachPortIsMeasured(@TempDir Path folder) throws Exception {
+    void eachPortIsMeasuredAndListsItsOwnClients(@TempDir Path folder) throws Exception {
         var ports = FreePorts.next(3);
         var config = KafkaNode.config(folder)
                 .withFlag(ConfigKeys.KAFKA_PORT, ports.get(0).toString())
@@ -56,6 +60,10 @@ class ExternalPortTest {
                 .withFlag(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
                 .withFlag(ConfigKeys.HTTP_PORT, ports.get(2).toString());
         var metrics = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
+                .build();
+        var clients = HttpRequest.newBuilder(metrics.uri().resolve("/v1/ClusterService/ListClients"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{}"))
                 .build();
         try (var http = HttpClient.newHttpClient();
                 var node = KafkaNode.start(config);
@@ -75,6 +83,14 @@ class ExternalPortTest {
                             "weirlog_kafka_connections_open{listener=\"kafka\",node=\"1\"} 1.0",
                             "weirlog_kafka_connections_open{listener=\"kafka-external\",node=\"1\"} 2.0"),
                     lines);
+
+            var listed = http.send(clients, HttpResponse.BodyHandlers.ofString()).body();
+            var connections = KAFKA_CLIENT
+                    .matcher(listed)
+                    .results()
+                    .map(client -> client.group(1) + " " + client.group(2))
+                    .toList();
+            assertEquals(List.of("kafka 1", "kafka-external 2"), connections, listed);
         }
     }
 

@@ -56,6 +56,7 @@ final class OpenPort implements AutoCloseable {
                 new ServerBootstrap().group(network).channel(NioServerSocketChannel.class),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 new KafkaListener.Answering(
+                        Broker.KAFKA_LISTENER,
                         apis,
                         executor,
                         new PortMeters(apis, requests, registry, Broker.KAFKA_LISTENER),
