@@ -280,7 +280,7 @@ final class Exchange {
         if (cause instanceof ApiException meant) {
             return meant;
         }
-        LOG.error("a {} request of {} failed", api.key().name, context.client(), cause);
+        apis.failures().report(context.client(), api.key(), cause);
         return cause instanceof UncheckedIOException
                 ? new KafkaStorageException("the records could not be read: the broker's log says why")
                 : new UnknownServerException("the request failed: the broker's log says why");

@@ -31,6 +31,7 @@ final class ServedApis {
     private final Map<Short, ServedApi<?>> byKey = new TreeMap<>();
     private final Consumer<ApiVersionsResponseData> features;
     private final Guard guard;
+    private final FailedRequests failures = new FailedRequests();
 
     ServedApis(List<ServedApi<?>> rows) {
         this(rows, _ -> {}, Guard.OPEN);
@@ -99,6 +100,11 @@ final class ServedApis {
 
     Guard guard() {
         return guard;
+    }
+
+    /// Shared by all connections of the port.
+    FailedRequests failures() {
+        return failures;
     }
 
     Optional<ServedApi<?>> find(short key) {

@@ -194,6 +194,22 @@ class ConnectionTest {
         }
     }
 
+    @Test
+    void logsFailedRequestsWithinABudgetForAllConnections() throws IOException {
+        try (var log = LogLines.collect()) {
+            for (var i = 0; i < 3 * FailedRequests.LINES_PER_MINUTE_MAX; i++) {
+                try (var client = port.connect()) {
+                    var header = beat(client);
+                    await(() -> asked.size() == 1);
+                    asked.removeFirst().reply.completeExceptionally(new IllegalStateException("a fault"));
+                    assertEquals(Errors.UNKNOWN_SERVER_ERROR, answer(client, header));
+                }
+            }
+            var logged = log.containing("IllegalStateException: a fault");
+            assertEquals(FailedRequests.LINES_PER_MINUTE_MAX, logged.size());
+        }
+    }
+
     /// Memory is short, or a file that was mapped is gone. What waits behind the request is given back, too.
     @Test
     void endsTheConnectionAfterAnErrorOfTheMachine() throws IOException {
