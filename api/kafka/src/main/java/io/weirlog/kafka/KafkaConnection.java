@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
 final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
+    /// A timer, not a wake-up: the allocator does not announce free memory, and each finished append would wake
+    /// all waiting connections while the broker is overloaded.
     private static final long ROOM_RETRY_MILLIS = 10;
     /// As with Kafka's brokers; its clients go a minute earlier.
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
