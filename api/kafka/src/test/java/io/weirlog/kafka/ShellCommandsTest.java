@@ -1,6 +1,7 @@
 package io.weirlog.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -73,15 +74,17 @@ class ShellCommandsTest {
         var ofTopic = new String[] {"--topic", "quickstart-events"};
         run(TopicCommand::main, with(ofTopic, "--create", "--partitions", "3"));
         var in = System.in;
-        System.setIn(new ByteArrayInputStream("ann:two books\nbob:a lamp\nann:a chair\n".getBytes(UTF_8)));
+        // Each partition gets a record. The consumer may end before it has a position in an empty one.
+        var typed = "ann:two books\nbob:a lamp\nann:a chair\njoe:a pen\n";
+        System.setIn(new ByteArrayInputStream(typed.getBytes(UTF_8)));
         try {
             var keyed = with(ofTopic, "--property", "parse.key=true", "--property", "key.separator=:");
             run(ConsoleProducer::main, keyed);
         } finally {
             System.setIn(in);
         }
-        var read = with(ofTopic, "--property", "print.key=true", "--max-messages", "3");
-        var events = Set.of("ann\ttwo books", "bob\ta lamp", "ann\ta chair");
+        var read = with(ofTopic, "--property", "print.key=true", "--max-messages", "4");
+        var events = Set.of("ann\ttwo books", "bob\ta lamp", "ann\ta chair", "joe\ta pen");
         var all = run(ConsoleConsumer::main, with(read, "--from-beginning"))
                 .lines()
                 .toList();
@@ -92,8 +95,8 @@ class ShellCommandsTest {
         assertTrue(run(ConsoleConsumer::main, inGroup).lines().toList().containsAll(events));
         assertContains("shoppers", run(ConsumerGroupCommand::main, "--list"));
         var ofGroup = new String[] {"--group", "shoppers"};
-        // The consumer may have ended before it had a position in a partition without records.
-        assertEquals(Set.of("0"), Set.copyOf(lags(run(ConsumerGroupCommand::main, with(ofGroup, "--describe")))));
+        var described = run(ConsumerGroupCommand::main, with(ofGroup, "--describe"));
+        assertEquals(List.of("0 1 0", "1 1 0", "2 2 0"), columns(described, "PARTITION", "CURRENT-OFFSET", "LAG"));
         assertContains("Empty", run(ConsumerGroupCommand::main, with(ofGroup, "--describe", "--state")));
         var reset = with(with(ofGroup, ofTopic), "--reset-offsets", "--to-earliest", "--execute");
         assertContains("quickstart-events", run(ConsumerGroupCommand::main, reset));
@@ -102,16 +105,20 @@ class ShellCommandsTest {
         assertTrue(!run(ConsumerGroupCommand::main, "--list").contains("shoppers"));
     }
 
-    /// The column LAG of a group's description.
-    private static List<String> lags(String described) {
+    /// The rows of a group's description, sorted, with only the named columns.
+    private static List<String> columns(String described, String... names) {
         var rows = described
                 .lines()
                 .filter(line -> !line.isBlank())
                 .map(line -> List.of(line.trim().split(" +")))
                 .dropWhile(row -> !row.contains("LAG"))
                 .toList();
-        var column = rows.getFirst().indexOf("LAG");
-        return rows.stream().skip(1).map(row -> row.get(column)).toList();
+        var header = rows.getFirst();
+        return rows.stream()
+                .skip(1)
+                .map(row -> Stream.of(names).map(header::indexOf).map(row::get).collect(joining(" ")))
+                .sorted()
+                .toList();
     }
 
     @Test
