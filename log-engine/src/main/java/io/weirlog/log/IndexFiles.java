@@ -27,25 +27,38 @@ final class IndexFiles {
             return found.get();
         }
         LOG.warn("{}: indexes are missing or damaged, making them anew", segment.file());
+        var rebuilt = buildFinished(sizeBytes, false);
+        // Reads go on while the disk is full (X2).
+        return rebuilt.isPresent() ? rebuilt.get() : buildInMemory(sizeBytes);
+    }
+
+    /// New ones of a segment that takes no more batches, in synced files. Empty if the disk is full.
+    Optional<SegmentIndexes> buildSynced(int sizeBytes) throws IOException {
+        return buildFinished(sizeBytes, true);
+    }
+
+    private Optional<SegmentIndexes> buildFinished(int sizeBytes, boolean synced) throws IOException {
         try {
-            return buildFinished(sizeBytes);
+            return Optional.of(finish(build(sizeBytes), synced));
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
             }
-            // Reads go on while the disk is full (X2). Half-written files might pass for whole ones later.
+            // Half-written files might pass for whole ones later.
             delete();
-            return buildInMemory(sizeBytes);
+            return Optional.empty();
         }
     }
 
-    private SegmentIndexes buildFinished(int sizeBytes) throws IOException {
-        var rebuilt = build(sizeBytes);
+    private SegmentIndexes finish(SegmentIndexes built, boolean synced) throws IOException {
         try {
-            rebuilt.finish();
-            return rebuilt;
+            built.finish();
+            if (synced) {
+                SegmentIndexes.sync(context, segment.baseOffset());
+            }
+            return built;
         } catch (IOException | RuntimeException | InternalError e) {
-            rebuilt.close();
+            built.close();
             throw e;
         }
     }

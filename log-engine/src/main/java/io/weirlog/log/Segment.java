@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -318,20 +319,19 @@ final class Segment implements MappedIndexes.Owner {
     }
 
     /// Puts new index files in place of damaged ones; the old ones may be mapped. By the owner, of a segment
-    /// that is in the log and has `sizeBytes`.
+    /// that is in the log and has `sizeBytes`. While the disk is full, a completed segment keeps its indexes in
+    /// memory, and the next call tries again.
     synchronized void repairIndexes(int sizeBytes) throws IOException {
         var old = indexes;
         if (!indexesDamaged || old == null || replacedIndexes.size() >= 2 * REPLACEMENTS_MAX) {
             return;
         }
         indexFiles.delete();
-        var rebuilt = indexFiles.build(sizeBytes);
-        replacedIndexes.add(old);
-        indexes = rebuilt;
-        indexesDamaged = false;
-        if (completed != null) {
-            rebuilt.finish();
-            SegmentIndexes.sync(context, baseOffset);
+        var rebuilt = completed == null ? Optional.of(indexFiles.build(sizeBytes)) : indexFiles.buildSynced(sizeBytes);
+        if (rebuilt.isPresent()) {
+            replacedIndexes.add(old);
+            indexes = rebuilt.get();
+            indexesDamaged = false;
         }
     }
 

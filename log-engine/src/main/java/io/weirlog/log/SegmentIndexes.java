@@ -194,16 +194,18 @@ final class SegmentIndexes implements AutoCloseable {
             maxTimestampMillis = batch.maxTimestamp();
             maxTimestampOffset = batch.lastOffset();
         }
-        if (bytesSinceEntry > context.config().indexIntervalBytes() && !areFull() && haveMemory()) {
-            offsets.append(batch.lastOffset(), position);
-            times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
+        if (bytesSinceEntry > context.config().indexIntervalBytes() && !areFull()) {
+            if (haveMemory()) {
+                offsets.append(batch.lastOffset(), position);
+                times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
+            }
             bytesSinceEntry = 0;
         }
         bytesSinceEntry += batch.sizeBytes();
     }
 
-    /// Whether there is memory for an entry. Where no file can be opened for it, or the disk is full, a later batch
-    /// gets the entry: an index may be sparse, an append must not fail after it was written.
+    /// Whether there is memory for an entry. Where no file can be opened for it, or the disk is full, this interval
+    /// gets no entry: an index may be sparse, an append must not fail after it was written.
     private boolean haveMemory() throws IOException {
         try {
             offsets.makeRoom();
