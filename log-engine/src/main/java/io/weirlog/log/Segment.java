@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,8 @@ final class Segment implements MappedIndexes.Owner {
 
     /// Set when the segment takes no more batches.
     private volatile @Nullable Extent completed;
+    /// The latest time of a completed segment's batches; null until it is known.
+    private volatile @Nullable OptionalLong latestTimestampMillis;
     /// Whether all of the completed segment is on stable storage, indexes included. Only under the log's sync
     /// lock.
     private boolean durable;
@@ -101,6 +104,16 @@ final class Segment implements MappedIndexes.Owner {
         var extent = completed;
         Invariant.check(extent != null, "segment %s is not complete", baseOffset);
         return extent == null ? 0 : extent.sizeBytes();
+    }
+
+    /// Only of a completed segment; empty if no batch has a time. Remembered, because finding it may take a walk.
+    OptionalLong latestTimestampMillis(SegmentLookup lookup) throws IOException {
+        var known = latestTimestampMillis;
+        if (known == null) {
+            known = lookup.findLatestTimestampMillis();
+            latestTimestampMillis = known;
+        }
+        return known;
     }
 
     /// Counts a reader in; false if the segment is gone.
@@ -343,6 +356,8 @@ final class Segment implements MappedIndexes.Owner {
         }
         finishIndexes(sizeBytes);
         trim(sizeBytes);
+        var latest = indexes().largestTimestampMillis();
+        latestTimestampMillis = latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
         completed = new Extent(sizeBytes, endOffset);
         // They were mapped once for each time that they grew.
         unmapIndexes();

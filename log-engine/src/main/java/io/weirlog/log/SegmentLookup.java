@@ -43,13 +43,11 @@ final class SegmentLookup {
         return new SegmentLookup(view.segment(index), view.endPosition(index), view.endOffset(index));
     }
 
-    /// Whether the last entries of indexes that the segment might go on with tell of batches in it.
+    /// Whether the segment can go on with these indexes: their last entries fit its batches.
     static boolean canBeContinued(Segment segment, SegmentIndexes found, int end, long endOffset) throws IOException {
         var lookup = new SegmentLookup(segment, () -> found, end, endOffset);
         var offsets = found.offsets().entries();
-        var times = found.times().entries();
-        return (offsets == 0 || lookup.isTrue(found.offsets(), offsets - 1))
-                && (times == 0 || lookup.isTrue(found.times(), times - 1));
+        return (offsets == 0 || lookup.isTrue(found.offsets(), offsets - 1)) && lookup.endsWithLatest(found.times());
     }
 
     private boolean isTrue(OffsetIndex offsets, int entry) throws IOException {
@@ -170,14 +168,15 @@ final class SegmentLookup {
 
     /// The latest time of a completed segment's batches, if one of them has one.
     OptionalLong latestTimestampMillis() throws IOException {
+        return segment.latestTimestampMillis(this);
+    }
+
+    OptionalLong findLatestTimestampMillis() throws IOException {
         var indexes = source.get();
         try {
-            var entries = indexes.times().entries();
-            if (entries == 0) {
-                return OptionalLong.empty();
-            }
-            if (isTrue(indexes.times(), entries - 1)) {
-                return OptionalLong.of(indexes.times().timestamp(entries - 1));
+            var times = indexes.times();
+            if (endsWithLatest(times)) {
+                return times.entries() == 0 ? OptionalLong.empty() : OptionalLong.of(times.lastTimestampMillis());
             }
             segment.rejectIndexes(indexes);
         } catch (InternalError e) {
@@ -194,8 +193,30 @@ final class SegmentLookup {
         return latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
     }
 
+    /// Whether a finished time index ends with the segment's latest time. The entries of a shortened one are all
+    /// true, so only the batches behind the last entry reveal it. Where times rise, these are few.
+    private boolean endsWithLatest(TimeIndex times) throws IOException {
+        if (times.entries() > 0 && !hasBatch(times.lastOffset(), times.lastTimestampMillis())) {
+            return false;
+        }
+        try (var headers = walkFrom(times.lastOffset())) {
+            while (headers.next()) {
+                if (headers.header().recordCount() > 0
+                        && headers.header().maxTimestamp() > times.lastTimestampMillis()) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (CorruptLogException e) {
+            return true; // No better index can be made. A read of the damaged batch reports it.
+        }
+    }
+
     private boolean isTrue(TimeIndex times, int entry) throws IOException {
-        var offset = times.offset(entry);
+        return hasBatch(times.offset(entry), times.timestamp(entry));
+    }
+
+    private boolean hasBatch(long offset, long maxTimestampMillis) throws IOException {
         if (offset < segment.baseOffset() || offset >= endOffset) {
             return false;
         }
@@ -203,7 +224,7 @@ final class SegmentLookup {
             while (headers.next()) {
                 var header = headers.header();
                 if (header.lastOffset() >= offset) {
-                    return header.baseOffset() <= offset && header.maxTimestamp() == times.timestamp(entry);
+                    return header.baseOffset() <= offset && header.maxTimestamp() == maxTimestampMillis;
                 }
             }
             return false;

@@ -86,12 +86,12 @@ final class TimeIndex {
         return low;
     }
 
-    /// The largest timestamp that was indexed, or −1. By the owner.
+    /// The largest timestamp that was indexed, or −1. By the owner, or of a finished index.
     long lastTimestampMillis() {
         return lastTimestampMillis;
     }
 
-    /// The offset that goes with [#lastTimestampMillis]; the base offset if there is none. By the owner.
+    /// The offset that goes with [#lastTimestampMillis]; the base offset if there is none.
     long lastOffset() {
         return lastOffset;
     }

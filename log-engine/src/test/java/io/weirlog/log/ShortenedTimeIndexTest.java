@@ -1,0 +1,76 @@
+package io.weirlog.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.Operation;
+import io.weirlog.record.Compression;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// X2: a time index that lost its last entries does not make its segment look older.
+class ShortenedTimeIndexTest {
+    private static final LogConfig CONFIG = LogConfig.builder()
+            .indexIntervalBytes(100)
+            .retentionMillis(OptionalLong.of(1000))
+            .build();
+    private static final long LATEST = TestLogs.NOW + 5000;
+
+    private final FaultyStorage disk = new FaultyStorage(0);
+
+    private static void append(PartitionLog log, long timestampMillis) throws IOException {
+        var batch = TestLogs.batch(Compression.NONE, timestampMillis, 1, 5000, new Random(1));
+        log.append(List.of(batch), TestLogs.EPOCH, 0);
+    }
+
+    /// The latest time is at offset 3, so that the last batches do not reveal it.
+    private void write(boolean rolled) throws IOException {
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            for (var time : List.of(-1L, TestLogs.NOW + 1, TestLogs.NOW + 2, LATEST)) {
+                append(log, time);
+            }
+            for (var i = 0; i < 20; i++) {
+                append(log, TestLogs.NOW);
+            }
+            if (rolled) {
+                log.roll();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 1", "true, 2", "false, 0", "false, 1", "false, 2"})
+    void retentionAndSearchesSeeTheLatestTime(boolean rolled, long entriesKept) throws IOException {
+        write(rolled);
+        try (var index = disk.openForWrite(LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.TIME_INDEX))) {
+            assertEquals(3 * TimeIndex.ENTRY_BYTES, index.sizeBytes());
+            index.truncate(entriesKept * TimeIndex.ENTRY_BYTES);
+        }
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            assertEquals(new RetentionOutcome(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
+            log.roll();
+            assertEquals(
+                    Optional.of(new TimestampAndOffset(LATEST, new Offset(3))),
+                    log.findByTimestamp(LATEST, log.logEndOffset()));
+        }
+    }
+
+    @Test
+    void aSegmentIsCheckedOnce() throws IOException {
+        write(true);
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            log.applyRetention(LATEST, log.logEndOffset());
+            var reads = disk.faults().calls(Operation.READ);
+            log.applyRetention(LATEST, log.logEndOffset());
+            assertEquals(reads, disk.faults().calls(Operation.READ));
+        }
+    }
+}
