@@ -5,6 +5,7 @@ import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A segment that compaction writes, with its indexes, under names that say that it is not finished.
@@ -14,6 +15,7 @@ final class CleanedSegment implements AutoCloseable {
     private final LogContext context;
     private final Segment segment;
     private final ByteBuffer pending;
+    private final List<AbortedTransaction> aborted = new ArrayList<>();
     private int writtenBytes;
     private long endOffset;
 
@@ -49,10 +51,16 @@ final class CleanedSegment implements AutoCloseable {
     }
 
     /// Adds aborted transactions that readers still have to know of.
-    void add(List<AbortedTransaction> aborted) throws IOException {
-        for (var transaction : aborted) {
+    void add(List<AbortedTransaction> transactions) throws IOException {
+        for (var transaction : transactions) {
             segment.transactions().append(transaction);
         }
+        aborted.addAll(transactions);
+    }
+
+    /// The entries of its transaction index.
+    List<AbortedTransaction> aborted() {
+        return aborted;
     }
 
     private void flush() throws IOException {

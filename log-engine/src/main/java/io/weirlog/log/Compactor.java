@@ -154,7 +154,7 @@ final class Compactor {
                 return true;
             }
             cleaned.finish(group.getLast().endOffset());
-            finished = swapping.replace(old, group.getLast().endOffset(), cleaned.sizeBytes(), deletes.dropped());
+            finished = swapping.replace(old, group.getLast().endOffset(), cleaned, deletes.dropped());
             segmentsAfter++;
             return finished;
         } finally {

@@ -249,7 +249,12 @@ final class LogAppender {
             return;
         }
         var aborted = producers.take(header.isControl() ? RecordBatch.of(pending.last()) : header);
-        if (aborted.isPresent() && state.view().active().transactions().append(aborted.get())) {
+        if (aborted.isEmpty()) {
+            return;
+        }
+        var active = state.view().active();
+        producers.checksums().add(active.baseOffset(), List.of(aborted.get()));
+        if (active.transactions().append(aborted.get())) {
             // Before the marker is shown: a sync that makes it durable must also sync the new file's name.
             syncer.directoryChanged();
         }

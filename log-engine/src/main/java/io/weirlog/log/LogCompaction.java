@@ -38,7 +38,7 @@ public final class LogCompaction {
         this.syncer = syncer;
         this.producers = producers;
         this.reader = reader;
-        this.swap = new SegmentSwap(context, state, syncer);
+        this.swap = new SegmentSwap(context, state, syncer, producers.checksums());
         this.firstDirtyOffset = CleanerOffsetFile.read(context.storage(), context.directory());
         if (firstDirtyOffset > state.view().logEndOffset()) {
             // The log has lost its end: other records will take those offsets.
@@ -194,7 +194,7 @@ public final class LogCompaction {
         /// False if the log has changed so that these segments must not be replaced, or somebody has begun to copy
         /// it who still needs what they have lost.
         ///
-        boolean replace(List<Segment> old, long endOffset, int newSizeBytes, DeleteOrder.Dropped dropped)
+        boolean replace(List<Segment> old, long endOffset, CleanedSegment cleaned, DeleteOrder.Dropped dropped)
                 throws IOException, InterruptedException {
             return byOwner(() -> {
                 if (dropped.end() > 0) {
@@ -207,7 +207,7 @@ public final class LogCompaction {
                     }
                     deletes.noteUpTo(end);
                 }
-                return swap.replace(old, endOffset, newSizeBytes);
+                return swap.replace(old, endOffset, cleaned);
             });
         }
 

@@ -33,6 +33,8 @@ final class LogFileNames {
     static final String DROPPED_DELETES = CLEANER_OFFSET + DELETED;
     /// See [CleanShutdownMarker]. The same holds of it.
     static final String CLOSED_SEGMENTS = CLEAN_SHUTDOWN + DELETED;
+    /// See [TransactionChecksums]. The same holds of it.
+    static final String TRANSACTION_CHECKSUMS = SYNCED_OFFSET + DELETED;
 
     private static final int DIGITS = 20;
 
@@ -112,6 +114,7 @@ final class LogFileNames {
                 || name.equals(CLEAN_SHUTDOWN)
                 || name.equals(CLEANER_OFFSET)
                 || name.equals(DROPPED_DELETES)
-                || name.equals(CLOSED_SEGMENTS);
+                || name.equals(CLOSED_SEGMENTS)
+                || name.equals(TRANSACTION_CHECKSUMS);
     }
 }

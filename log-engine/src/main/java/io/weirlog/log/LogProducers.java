@@ -17,15 +17,21 @@ import java.util.OptionalLong;
 final class LogProducers {
     private final LogContext context;
     private final ProducerSnapshots snapshots;
+    private final TransactionChecksums checksums;
     private ProducerTable table;
 
     /// A part of the log to be read: a segment's first bytes, and the offset at which they end.
     record Part(Segment segment, int endPosition, long endOffset) {}
 
-    LogProducers(LogContext context, ProducerSnapshots snapshots, ProducerTable table) {
+    LogProducers(LogContext context, ProducerSnapshots snapshots, TransactionChecksums checksums, ProducerTable table) {
         this.context = context;
         this.snapshots = snapshots;
+        this.checksums = checksums;
         this.table = table;
+    }
+
+    TransactionChecksums checksums() {
+        return checksums;
     }
 
     ProducerAdmission admission(long endOffset) {
@@ -69,8 +75,9 @@ final class LogProducers {
         table.forgetIdle(nowMillis, context.config().producerExpirationMillis());
     }
 
-    /// Keeps the table as it is at the log's end.
+    /// Keeps the table as it is at the log's end, and the checksums of the transaction indexes.
     void snapshot(LogView view) throws IOException {
+        checksums.store(view);
         // What a log without a batch says of its producers needs no file.
         if (view.sizeBytes() > 0 || !table.isEmpty()) {
             snapshots.write(view.logEndOffset(), table);
@@ -101,6 +108,7 @@ final class LogProducers {
     /// Forgets everything: the log has nothing any more.
     void clear() throws IOException {
         snapshots.removeAfter(-1);
+        checksums.forget(0, Long.MAX_VALUE);
         table = new ProducerTable();
     }
 

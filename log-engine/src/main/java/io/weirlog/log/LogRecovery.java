@@ -6,7 +6,6 @@ import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -25,6 +24,7 @@ final class LogRecovery {
     private final Optional<LeaderEpoch> firstEpoch;
     private final List<String> foreignFiles = new ArrayList<>();
     private final List<Long> transactionIndexes = new ArrayList<>();
+    private final TransactionChecksums checksums;
     private ProducerSnapshots snapshots;
 
     /// A log that is ready for use, and what it took.
@@ -67,6 +67,7 @@ final class LogRecovery {
         this.context = context;
         this.storage = context.storage();
         this.firstEpoch = firstEpoch;
+        this.checksums = new TransactionChecksums(context);
         this.snapshots = new ProducerSnapshots(context, List.of());
     }
 
@@ -87,6 +88,7 @@ final class LogRecovery {
                     report(true, 0, 0, "", 0));
         }
         checkIdentity();
+        checksums.load();
         var start = LogStartFile.read(storage, context.directory());
         if (start.isEmpty()) {
             return recover(bases);
@@ -224,7 +226,8 @@ final class LogRecovery {
         // Later ones would be of a log that was longer.
         snapshots.removeAfter(marked.offset());
         var table = LogProducers.tableAt(snapshots, parts, bases.getFirst(), marked.offset());
-        new TransactionIndexRepair(context, snapshots).mend(parts, transactionIndexes, marked.abortedCounts());
+        new TransactionIndexRepair(context, snapshots, checksums).mend(parts, transactionIndexes);
+        checksums.storeIfThereIsRoom(view);
         return Optional.of(new Recovered(view, producers(table), marked.offset(), true, report(true, 0, 0, "", 0)));
     }
 
@@ -248,8 +251,7 @@ final class LogRecovery {
         var first = knownEpochs.isEmpty() ? 0 : segmentOf(bases, syncedEnd);
         var segments = segmentsBefore(bases, first);
         SegmentChain.check(segments, bases.get(first));
-        Map<Long, Integer> abortedCounts = marker.isPresent() ? marker.get().abortedCounts() : Map.of();
-        var producers = producersAt(segments, bases.getFirst(), bases.get(first), abortedCounts);
+        var producers = producersAt(segments, bases.getFirst(), bases.get(first));
         UncleanStart.Result scanned;
         ProducerTable table;
         try {
@@ -268,8 +270,10 @@ final class LogRecovery {
             EpochFile.write(storage, context.directory(), epochs);
         }
         segments.addAll(scanned.segments());
+        var view = view(segments, scanned.endOffset(), scanned.activeBytes(), epochs);
+        checksums.storeIfThereIsRoom(view);
         return new Recovered(
-                view(segments, scanned.endOffset(), scanned.activeBytes(), epochs),
+                view,
                 producers(table),
                 syncedEnd,
                 storage.exists(context.file(LogFileNames.CLEAN_SHUTDOWN)),
@@ -283,17 +287,16 @@ final class LogRecovery {
 
     /// What is known of the producers where the scan begins. A snapshot of a later place is not believed: of it the
     /// log may have lost something.
-    private ScannedProducers producersAt(
-            List<Segment> before, long base, long scanStart, Map<Long, Integer> abortedCounts) throws IOException {
+    private ScannedProducers producersAt(List<Segment> before, long base, long scanStart) throws IOException {
         snapshots.removeAfter(scanStart);
         var parts = parts(before, scanStart);
         var table = LogProducers.tableAt(snapshots, parts, base, scanStart);
-        new TransactionIndexRepair(context, snapshots).mend(parts, transactionIndexes, abortedCounts);
-        return new ScannedProducers(context, table, snapshots);
+        new TransactionIndexRepair(context, snapshots, checksums).mend(parts, transactionIndexes);
+        return new ScannedProducers(context, table, snapshots, checksums);
     }
 
     private LogProducers producers(ProducerTable table) {
-        return new LogProducers(context, snapshots, table);
+        return new LogProducers(context, snapshots, checksums, table);
     }
 
     /// @param end where the last of the segments ends

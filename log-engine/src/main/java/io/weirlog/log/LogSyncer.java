@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Makes a log durable, from any thread, beside the owner's appends.
@@ -260,19 +258,7 @@ final class LogSyncer {
                         view.logEndOffset(),
                         view.activeBytes(),
                         // Those before are deleted when the log is opened.
-                        view.segmentCount() - view.segmentIndexOf(view.logStartOffset()),
-                        abortedCounts(view)));
-    }
-
-    private static SortedMap<Long, Integer> abortedCounts(LogView view) throws IOException {
-        var counts = new TreeMap<Long, Integer>();
-        for (var i = 0; i < view.segmentCount(); i++) {
-            var index = view.segment(i).transactions();
-            if (!index.isEmpty()) {
-                counts.put(view.segment(i).baseOffset(), index.entries());
-            }
-        }
-        return counts;
+                        view.segmentCount() - view.segmentIndexOf(view.logStartOffset())));
     }
 
     /// Waits for a sync that is under way.

@@ -208,6 +208,8 @@ final class LogTruncator {
         var aborted = old.transactions().endingBefore(cut.endOffset());
         old.indexFiles().delete();
         TransactionIndex.write(context, old.baseOffset(), aborted);
+        producers.checksums().forget(old.baseOffset(), Long.MAX_VALUE);
+        producers.checksums().add(old.baseOffset(), aborted);
         return old.indexFiles().build(cut.position());
     }
 

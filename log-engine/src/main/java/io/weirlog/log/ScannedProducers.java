@@ -12,16 +12,19 @@ final class ScannedProducers {
     private final LogContext context;
     private final ProducerTable table;
     private final ProducerSnapshots snapshots;
+    private final TransactionChecksums checksums;
     private final List<TransactionIndex> indexes = new ArrayList<>();
     private long segmentBase;
     private boolean isEmptyAtSegmentBase = true;
 
     /// @param table that of the offset at which the scan begins
     /// @param snapshots none of them of a later offset; get those of the scanned segments
-    ScannedProducers(LogContext context, ProducerTable table, ProducerSnapshots snapshots) {
+    ScannedProducers(
+            LogContext context, ProducerTable table, ProducerSnapshots snapshots, TransactionChecksums checksums) {
         this.context = context;
         this.table = table;
         this.snapshots = snapshots;
+        this.checksums = checksums;
     }
 
     /// Says that the batches of the segment at this offset follow.
@@ -39,6 +42,7 @@ final class ScannedProducers {
         table.forgetSurplus();
         if (aborted.isPresent()) {
             indexes.getLast().append(aborted.get());
+            checksums.add(segmentBase, List.of(aborted.get()));
         }
     }
 

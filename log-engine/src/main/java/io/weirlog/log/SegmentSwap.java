@@ -22,18 +22,20 @@ final class SegmentSwap {
     private final LogContext context;
     private final LogState state;
     private final LogSyncer syncer;
+    private final TransactionChecksums checksums;
 
-    SegmentSwap(LogContext context, LogState state, LogSyncer syncer) {
+    SegmentSwap(LogContext context, LogState state, LogSyncer syncer, TransactionChecksums checksums) {
         this.context = context;
         this.state = state;
         this.syncer = syncer;
+        this.checksums = checksums;
     }
 
     /// Does nothing, and says so with false, if the log has changed meanwhile and no longer has these segments.
     ///
     /// @param old neighbours, all complete, of which the first gives the new segment its base
     /// @param endOffset one past the last offset of the last of them
-    boolean replace(List<Segment> old, long endOffset, int newSizeBytes) throws IOException {
+    boolean replace(List<Segment> old, long endOffset, CleanedSegment cleaned) throws IOException {
         state.checkWritable();
         var view = state.view();
         var index = view.segmentIndexOf(old.getFirst().baseOffset());
@@ -57,10 +59,18 @@ final class SegmentSwap {
         } catch (IOException e) {
             throw state.poison(e);
         }
-        state.publish(view.replaced(index, old.size(), Segment.completed(context, base, newSizeBytes, endOffset)));
+        var replacement = Segment.completed(context, base, cleaned.sizeBytes(), endOffset);
+        state.publish(view.replaced(index, old.size(), replacement));
         old.forEach(Segment::release);
         old.forEach(segment -> DeletedSegment.unlinkLater(
                 context, segment.baseOffset(), context.config().fileDeleteDelayMillis()));
+        checksums.forget(base, endOffset);
+        checksums.add(base, cleaned.aborted());
+        try {
+            checksums.storeIfThereIsRoom(state.view());
+        } catch (IOException e) {
+            throw state.failed(e);
+        }
         return true;
     }
 
@@ -92,6 +102,10 @@ final class SegmentSwap {
                 storage.rename(cleaned, context.segmentFile(range.baseOffset(), suffix));
             }
         }
+        if (storage.exists(context.segmentFile(range.baseOffset(), LogFileNames.TRANSACTION_INDEX))) {
+            // Once the swap file is gone, a start deletes an index that still ends in `.cleaned` (P3).
+            storage.syncDirectory(context.directory());
+        }
         storage.rename(swap, context.segmentFile(range.baseOffset(), LogFileNames.LOG));
         storage.syncDirectory(context.directory());
     }
@@ -116,8 +130,8 @@ final class SegmentSwap {
         }
     }
 
-    /// All but the first one's transaction index, which cannot be made anew and may be the new one already. If it is
-    /// the old one and no new one is there, it tells of transactions that have no record left, and does no harm.
+    /// All but the first one's transaction index, which may be the new one already. If it is the old one and
+    /// no new one is there, it tells of transactions that have no record left, and does no harm.
     private static void deleteSegmentsIn(LogContext context, SwapRange range) throws IOException {
         for (var name : context.storage().list(context.directory())) {
             for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {

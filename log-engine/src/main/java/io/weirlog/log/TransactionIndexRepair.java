@@ -4,7 +4,7 @@ import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,43 +14,42 @@ final class TransactionIndexRepair {
 
     private final LogContext context;
     private final ProducerSnapshots snapshots;
+    private final TransactionChecksums checksums;
 
-    TransactionIndexRepair(LogContext context, ProducerSnapshots snapshots) {
+    TransactionIndexRepair(LogContext context, ProducerSnapshots snapshots, TransactionChecksums checksums) {
         this.context = context;
         this.snapshots = snapshots;
+        this.checksums = checksums;
     }
 
+    /// Also tells the checksums what the indexes hold afterwards.
+    ///
     /// @param parts all of the log up to somewhere
     /// @param indexed the base offsets of segments that have an index
-    /// @param abortedCounts the entries that the indexes had at a clean stop, by base offset. Without them a lost
-    ///     index looks like a segment without aborts, and aborted records would be read as committed (P3)
-    void mend(List<LogProducers.Part> parts, List<Long> indexed, Map<Long, Integer> abortedCounts) throws IOException {
+    void mend(List<LogProducers.Part> parts, List<Long> indexed) throws IOException {
         for (var i = 0; i < parts.size(); i++) {
             var baseOffset = parts.get(i).segment().baseOffset();
-            int entriesMin = abortedCounts.getOrDefault(baseOffset, 0);
-            var isWhole = indexed.contains(baseOffset) ? isSane(parts.get(i), entriesMin) : entriesMin == 0;
-            if (!isWhole) {
-                rebuild(parts.subList(0, i + 1));
-            }
+            var found = indexed.contains(baseOffset) ? read(parts.get(i)) : Optional.of(List.<AbortedTransaction>of());
+            var isWhole = found.isPresent() && !checksums.contradicts(baseOffset, found.get());
+            checksums.add(baseOffset, isWhole ? found.get() : rebuild(parts.subList(0, i + 1)));
         }
     }
 
-    private boolean isSane(LogProducers.Part part, int entriesMin) throws IOException {
+    /// Empty if the entries are impossible.
+    private Optional<List<AbortedTransaction>> read(LogProducers.Part part) throws IOException {
         var baseOffset = part.segment().baseOffset();
         try (var in = context.storage().openForRead(context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX))) {
             if (in.sizeBytes() > Integer.MAX_VALUE) {
-                return false;
+                return Optional.empty();
             }
             var bytes = ByteBuffer.allocate((int) in.sizeBytes());
             in.read(0, bytes);
-            return TransactionIndex.decode(bytes.flip(), baseOffset, part.endOffset())
-                    .filter(entries -> entries.size() >= entriesMin)
-                    .isPresent();
+            return TransactionIndex.decode(bytes.flip(), baseOffset, part.endOffset());
         }
     }
 
     /// @param parts up to and with the segment
-    private void rebuild(List<LogProducers.Part> parts) throws IOException {
+    private List<AbortedTransaction> rebuild(List<LogProducers.Part> parts) throws IOException {
         var part = parts.getLast();
         var baseOffset = part.segment().baseOffset();
         LOG.warn(
@@ -61,10 +60,12 @@ final class TransactionIndexRepair {
                 parts.subList(0, parts.size() - 1),
                 parts.getFirst().segment().baseOffset(),
                 baseOffset);
-        replace(baseOffset, LogProducers.replay(part, baseOffset, part.endOffset(), table));
+        var entries = LogProducers.replay(part, baseOffset, part.endOffset(), table);
+        replace(baseOffset, entries);
+        return entries;
     }
 
-    /// In one step (L7): after a crash a missing or shorter index would pass for a whole one.
+    /// In one step (L7): without a checksum, a missing or shorter index would pass for a whole one.
     private void replace(long baseOffset, List<AbortedTransaction> entries) throws IOException {
         var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
         if (entries.isEmpty()) {

@@ -45,8 +45,11 @@ class BitFlipTest {
             var unnoticed = new ArrayList<Long>();
             for (var bit = 0L; bit < bits; bit++) {
                 disk.flipBit(file, bit);
-                var producers =
-                        new ScannedProducers(context, new ProducerTable(), new ProducerSnapshots(context, List.of()));
+                var producers = new ScannedProducers(
+                        context,
+                        new ProducerTable(),
+                        new ProducerSnapshots(context, List.of()),
+                        new TransactionChecksums(context));
                 var outcome =
                         new SegmentScan(false, epochs, 0, new ArrayList<>(), producers).scan(disk, file, 0, indexes);
                 disk.flipBit(file, bit);

@@ -121,6 +121,7 @@ class FileFormatTest {
                         + "0000000000000001" // last offset
                         + "0000000000000002", // last stable offset
                 hex("00000000000000000000.txnindex"));
+        assertEquals("0\n0 112291291\n", text("synced-offset.deleted"));
         assertEquals(
                 "00000001" // one producer
                         + "0000000000000007" // producer id

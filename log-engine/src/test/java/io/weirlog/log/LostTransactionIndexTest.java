@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.log.fault.Operation;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
@@ -23,9 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P3: aborted records stay aborted if a transaction index is lost or shortened while the log is closed.
+/// P3: aborted records stay aborted if a transaction index is lost or damaged while the log is closed.
 class LostTransactionIndexTest {
     private static final long SECOND_BASE = 5;
+    /// Neighbouring seeds would begin with the same random choices.
+    private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
 
     @TempDir
     private Path directory;
@@ -127,19 +130,141 @@ class LostTransactionIndexTest {
         assertRebuilt(0, whole);
     }
 
-    /// Without a clean stop nothing says how many entries the index had: only the file reveals its damage.
-    @ParameterizedTest
-    @EnumSource
-    void aCrashDuringTheRepairLosesNoEntry(LossMode mode) throws IOException {
+    /// The disk after a crash of a log whose first segment the next start does not scan.
+    private FaultyStorage crashWithTwoSegments() throws IOException {
         var disk = new FaultyStorage(1);
         disk.createDirectories(directory);
-        FaultyStorage damaged;
         try (var log = open(disk)) {
             log.beginEpoch(TestLogs.EPOCH);
             writeTwoSegments(log);
             log.sync();
-            damaged = disk.recoverAs(LossMode.ALL_KEPT, 1);
+            return disk.recoverAs(LossMode.ALL_KEPT, 1);
         }
+    }
+
+    private void assertRebuilt(FaultyStorage disk, byte[] whole) throws IOException {
+        try (var log = open(disk)) {
+            assertEquals(List.of(1L, 2L, 3L, 4L), abortedProducers(log));
+        }
+        assertArrayEquals(whole, disk.content(index(0)));
+    }
+
+    @Test
+    void afterACrashAnOlderIndexThatIsLostOrShortenedIsRebuilt() throws IOException {
+        var disk = crashWithTwoSegments();
+        var whole = disk.content(index(0));
+        for (var bytes = 0; bytes < whole.length; bytes += TransactionIndex.ENTRY_BYTES) {
+            var shortened = disk.recoverAs(LossMode.ALL_KEPT, 1);
+            try (var file = shortened.openForWrite(index(0))) {
+                file.truncate(bytes);
+            }
+            assertRebuilt(shortened, whole);
+        }
+        disk.delete(index(0));
+        assertRebuilt(disk, whole);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyWrongBitIsNoticed(boolean closed) throws IOException {
+        var disk = crashWithTwoSegments();
+        if (closed) {
+            open(disk).close();
+        }
+        var whole = disk.content(index(0));
+        for (var bit = 0; bit < whole.length * Byte.SIZE; bit++) {
+            var flipped = disk.recoverAs(LossMode.ALL_KEPT, 1);
+            flipped.flipBit(index(0), bit);
+            assertRebuilt(flipped, whole);
+        }
+    }
+
+    /// The memory is full before the abort of producer 2, so the new segment keeps its entry and its record.
+    @Test
+    void aCrashDuringCompactionLosesNoEntry() throws Exception {
+        var disk = CrashRun.newDisk(1);
+        var config = LogConfig.builder().compacted(true).build();
+        var crashes = new ArrayList<FaultyStorage>();
+        try (var log = CrashRun.open(disk, config)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            write(log, 1);
+            abort(log, 1);
+            log.append(List.of(TestLogs.batch(5, 1), TestLogs.batch(5, 1)), TestLogs.EPOCH, TestLogs.NOW);
+            write(log, 2);
+            abort(log, 2);
+            log.roll();
+            log.sync();
+            disk.faults().onBoundary(_ -> {
+                for (var i = 0; i < 8; i++) {
+                    crashes.add(disk.recoverAs(LossMode.TORN, SPREAD * crashes.size()));
+                }
+            });
+            var memory = new CompactionMemory(16 * OffsetMap.SLOT_BYTES, 0.5, 1, 1);
+            log.compaction().clean(OwnerThread.Step::run, memory, _ -> {}, log.logEndOffset(), TestLogs.NOW);
+            disk.faults().onBoundary(_ -> {});
+            assertEquals(List.of(2L), abortedProducers(log));
+        }
+        for (var crashed : crashes) {
+            // As after a start of an older program: the order of the syncs alone must keep the entry.
+            crashed.delete(CrashRun.DIRECTORY.resolve(LogFileNames.TRANSACTION_CHECKSUMS));
+            try (var log = CrashRun.open(crashed, config)) {
+                assertTrue(abortedProducers(log).contains(2L));
+            }
+        }
+        assertNothingIsRebuilt(disk, config);
+        disk.delete(LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.TRANSACTION_INDEX));
+        try (var log = CrashRun.open(disk, config)) {
+            assertEquals(List.of(2L), abortedProducers(log));
+        }
+    }
+
+    /// A rebuilt index, and a new file of checksums, would be renamed into place.
+    private static void assertNothingIsRebuilt(FaultyStorage disk, LogConfig config) throws IOException {
+        var renames = disk.faults().calls(Operation.RENAME);
+        CrashRun.open(disk, config).close();
+        assertEquals(renames, disk.faults().calls(Operation.RENAME));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2, SECOND_BASE, SECOND_BASE + 1})
+    void checksumsFollowATruncation(long end) throws IOException {
+        var disk = CrashRun.newDisk(1);
+        try (var log = CrashRun.open(disk, LogConfig.defaults())) {
+            log.beginEpoch(TestLogs.EPOCH);
+            writeTwoSegments(log);
+            log.truncateTo(new Offset(end));
+            log.beginEpoch(TestLogs.EPOCH);
+            while (log.logEndOffset().value() < SECOND_BASE) {
+                log.append(List.of(TestLogs.batch(1, 1)), TestLogs.EPOCH, TestLogs.NOW);
+            }
+            log.roll();
+            write(log, 5);
+            abort(log, 5);
+        }
+        assertNothingIsRebuilt(disk, LogConfig.defaults());
+    }
+
+    @Test
+    void indexesOfAnOlderProgramGetChecksumsOnceThereIsRoom() throws IOException {
+        var disk = crashWithTwoSegments();
+        open(disk).close();
+        disk.delete(directory.resolve(LogFileNames.TRANSACTION_CHECKSUMS));
+        disk.faults().limitGrowth(0);
+        var whole = disk.content(index(0));
+        assertRebuilt(disk, whole);
+        disk.faults().calm();
+        open(disk).close();
+        disk.delete(index(0));
+        assertRebuilt(disk, whole);
+    }
+
+    /// Without a checksum only the file itself reveals its damage.
+    @ParameterizedTest
+    @EnumSource
+    void aCrashDuringTheRepairLosesNoEntry(LossMode mode) throws IOException {
+        var damaged = crashWithTwoSegments();
+        damaged.delete(directory.resolve(LogFileNames.TRANSACTION_CHECKSUMS));
+        damaged.syncDirectory(directory);
         damaged.flipBit(index(0), 0);
         var crashes = new ArrayList<FaultyStorage>();
         damaged.faults().onBoundary(_ -> crashes.add(damaged.recoverAs(mode, crashes.size())));
@@ -152,12 +277,14 @@ class LostTransactionIndexTest {
     }
 
     @Test
-    void aStopRecordsTheIndexesThatNobodyHasRead() throws IOException {
+    void aStopKeepsTheChecksumsOfIndexesThatNobodyHasRead() throws IOException {
         closeWithTwoSegments();
         try (var log = TestLogs.open(directory, LogConfig.defaults())) {
             log.append(List.of(TestLogs.batch(1, 1)), TestLogs.EPOCH, TestLogs.NOW);
         }
-        assertEquals("0\n2\n0 2\n5 2\n", Files.readString(directory.resolve(LogFileNames.CLOSED_SEGMENTS)));
+        var whole = Files.readAllBytes(index(0));
+        Files.delete(index(0));
+        assertRebuilt(0, whole);
     }
 
     @Test
@@ -165,6 +292,6 @@ class LostTransactionIndexTest {
         try (var log = TestLogs.openLeader(directory, LogConfig.defaults())) {
             log.append(List.of(TestLogs.batch(1, 1)), TestLogs.EPOCH, TestLogs.NOW);
         }
-        assertFalse(Files.exists(directory.resolve(LogFileNames.CLOSED_SEGMENTS)));
+        assertFalse(Files.exists(directory.resolve(LogFileNames.TRANSACTION_CHECKSUMS)));
     }
 }

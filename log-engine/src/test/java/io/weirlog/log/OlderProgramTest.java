@@ -25,7 +25,8 @@ class OlderProgramTest {
     /// believe once more after years.
     private static final Pattern KNOWN_TO_IT = Pattern.compile(
             "\\d{20}\\.(log|index|timeindex|txnindex|snapshot)|leader-epoch-checkpoint"
-                    + "|partition\\.metadata|log-start-offset|synced-offset|(clean-shutdown|cleaner-offset)(\\.deleted)?");
+                    + "|partition\\.metadata|log-start-offset"
+                    + "|(synced-offset|clean-shutdown|cleaner-offset)(\\.deleted)?");
 
     private static final LeaderEpoch NEXT = new LeaderEpoch(9);
 

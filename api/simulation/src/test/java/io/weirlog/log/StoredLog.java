@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /// The directory of a closed log, for the simulator to damage. It does only damage that the next start must
-/// notice (docs/formats.md): a start does not read older segments, and a transaction index has no checksum.
+/// notice (docs/formats.md): a start does not read older segments.
 public record StoredLog(FaultyStorage disk, Path directory, Random random) {
     /// Damages an offset index or a time index.
     ///
@@ -32,15 +33,18 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
         }
         long base = bases.get(random.nextInt(bases.size()));
         var file = file(base, LogFileNames.TRANSACTION_INDEX);
-        var marker = CleanShutdownMarker.read(disk, directory);
-        if (marker.isEmpty() && base >= firstScanned()) {
+        var isScanned = CleanShutdownMarker.read(disk, directory).isEmpty() && base >= firstScanned();
+        if (isScanned || hasChecksum(base)) {
             return Optional.of(damage(file));
-        }
-        if (marker.filter(end -> end.abortedCounts().containsKey(base)).isPresent()) {
-            return Optional.of(random.nextBoolean() ? lose(file) : shorten(file, disk.sizeBytes(file)));
         }
         // An impossible entry: its first two bytes are the version.
         return disk.sizeBytes(file) < Short.BYTES ? Optional.empty() : Optional.of(flip(file, Short.BYTES));
+    }
+
+    private boolean hasChecksum(long baseOffset) throws IOException {
+        return SmallFiles.readLines(disk, directory.resolve(LogFileNames.TRANSACTION_CHECKSUMS)).stream()
+                .flatMap(List::stream)
+                .anyMatch(line -> line.startsWith(baseOffset + " "));
     }
 
     /// Damages synced batches at the end of the log (L3).

@@ -1,0 +1,108 @@
+package io.weirlog.log;
+
+import io.weirlog.log.storage.DiskFull;
+import io.weirlog.log.storage.SmallFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+
+/// `synced-offset.deleted`: a checksum of each transaction index. The public layout of an index has none, and a
+/// lost index looks like a segment without aborts: aborted records would be read as committed (P3).
+/// Used by the owner only.
+///
+/// ```
+/// 0                   version
+/// <base> <checksum>   for each segment with aborts: its base offset, and the sum of the CRC32C of each entry
+/// ```
+///
+/// The file may lag: an outdated checksum only costs a rebuild. It is stored whenever a segment stops changing.
+/// A start after a crash scans the active segment anyway. Version 0.1.0 deletes the file because of its name.
+final class TransactionChecksums {
+    private static final String VERSION = "0";
+    private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18})");
+
+    private final LogContext context;
+    /// Of what the indexes must hold, by base offset. Recovery fills it.
+    private final TreeMap<Long, Long> current = new TreeMap<>();
+    /// What the file says.
+    private Map<Long, Long> stored = Map.of();
+
+    TransactionChecksums(LogContext context) {
+        this.context = context;
+    }
+
+    /// Reads the file, if there is one. Damaged lines are ignored.
+    void load() throws IOException {
+        List<String> lines = SmallFiles.readLines(context.storage(), context.file(LogFileNames.TRANSACTION_CHECKSUMS))
+                .orElse(List.of());
+        var found = new TreeMap<Long, Long>();
+        if (!lines.isEmpty() && lines.getFirst().equals(VERSION)) {
+            for (var line : lines) {
+                var fields = LINE.matcher(line);
+                if (fields.matches()) {
+                    found.put(Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2)));
+                }
+            }
+        }
+        stored = found;
+    }
+
+    /// Whether the file has another checksum for this segment's index.
+    boolean contradicts(long baseOffset, List<AbortedTransaction> entries) {
+        var checksum = stored.get(baseOffset);
+        return checksum != null && checksum != checksumOf(entries);
+    }
+
+    /// Says that entries were added to a segment's index.
+    void add(long baseOffset, List<AbortedTransaction> entries) {
+        if (!entries.isEmpty()) {
+            current.merge(baseOffset, checksumOf(entries), Long::sum);
+        }
+    }
+
+    /// Forgets the indexes of the segments that begin in [`from`, `to`).
+    void forget(long from, long to) {
+        current.subMap(from, to).clear();
+    }
+
+    /// Replaces the file if it is outdated (L7). A log without aborts never gets one.
+    void store(LogView view) throws IOException {
+        forget(0, view.segment(0).baseOffset());
+        if (current.equals(stored)) {
+            return;
+        }
+        var text = new StringBuilder(VERSION + "\n");
+        current.forEach((base, checksum) -> text.append(base + " " + checksum + "\n"));
+        SmallFiles.replace(context.storage(), context.file(LogFileNames.TRANSACTION_CHECKSUMS), text.toString());
+        stored = Map.copyOf(current);
+    }
+
+    /// As [#store], for steps that must succeed on a full disk.
+    void storeIfThereIsRoom(LogView view) throws IOException {
+        try {
+            store(view);
+        } catch (IOException e) {
+            if (!DiskFull.isCauseOf(e)) {
+                throw e;
+            }
+        }
+    }
+
+    /// A sum, so that an append can continue it. [TransactionIndex#decode] checks the order of the entries.
+    private static long checksumOf(List<AbortedTransaction> entries) {
+        var bytes = ByteBuffer.allocate(TransactionIndex.ENTRY_BYTES);
+        var crc = new CRC32C();
+        var sum = 0L;
+        for (var entry : entries) {
+            TransactionIndex.put(bytes.clear(), entry);
+            crc.reset();
+            crc.update(bytes.flip());
+            sum += crc.getValue();
+        }
+        return sum;
+    }
+}
