@@ -1,25 +1,21 @@
 package io.weirlog.deploy.kafka;
 
-import static io.weirlog.testing.Await.await;
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.Sampled;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.IsolationLevel;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,13 +23,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A worker of Kafka Connect in distributed mode keeps its connectors, their places and their states in topics.
-/// It copies a file into a topic and from there into another file, and goes on after a restart.
+/// It copies a file into a topic and from there into another file, and goes on after a restart or a death.
 @Tag("side-by-side")
 @Needs(Tool.KAFKA_JARS)
 @ExtendWith(SharedNodes.class)
 @Sampled(2)
 class ConnectTest {
     private static final int HALF = 1_000;
+    private static final int PARTITIONS = 3;
 
     private static KafkaNodes nodes;
 
@@ -45,74 +42,53 @@ class ConnectTest {
     @TempDir
     private Path folder;
 
-    private final int port = FreePorts.next();
-
     @Test
     void copiesAFileOnceThroughARestart() throws Exception {
         var input = Files.createFile(folder.resolve("input"));
         var output = folder.resolve("output");
-        var properties = Files.writeString(folder.resolve("worker.properties"), worker());
+        var connect = new ConnectWorker(nodes, folder, "workers", "");
         append(input, 0);
-        try (var worker = worker(properties)) {
+        try (var worker = connect.start()) {
             // The worker makes the topic, as the configuration says.
-            configure(worker, "source", """
+            connect.configure(worker, "source", """
                 {"connector.class": "FileStreamSource", "tasks.max": "1", "file": "%s", "topic": "lines",
                  "topic.creation.default.partitions": "1", "topic.creation.default.replication.factor": "3"}\
                 """.formatted(input));
-            configure(worker, "sink", """
-                {"connector.class": "FileStreamSink", "tasks.max": "1", "file": "%s", "topics": "lines"}\
-                """.formatted(output));
+            connect.configureSink(worker, "lines", output);
             awaitCopied(worker, output, HALF);
             worker.terminate();
             worker.exitCode();
         }
         append(input, HALF);
-        try (var worker = worker(properties)) {
+        try (var worker = connect.start()) {
             awaitCopied(worker, output, 2 * HALF);
         }
     }
 
-    private String worker() {
-        return """
-            bootstrap.servers=%s
-            listeners=http://127.0.0.1:%d
-            group.id=workers
-            session.timeout.ms=6000
-            heartbeat.interval.ms=1000
-            key.converter=org.apache.kafka.connect.storage.StringConverter
-            value.converter=org.apache.kafka.connect.storage.StringConverter
-            config.storage.topic=connect-configs
-            offset.storage.topic=connect-offsets
-            offset.storage.partitions=3
-            status.storage.topic=connect-status
-            status.storage.partitions=3
-            plugin.discovery=service_load
-            """.formatted(nodes.bootstrap(), port);
-    }
-
-    private static Run worker(Path properties) {
-        return Programs.java(
-                Programs.CURRENT, "org.apache.kafka.connect.cli.ConnectDistributed", properties.toString());
-    }
-
-    /// Makes a connector over the worker's HTTP port, once it is there.
-    private void configure(Run worker, String connector, String config) throws InterruptedException {
-        var uri = URI.create("http://127.0.0.1:" + port + "/connectors/" + connector + "/config");
-        var request = HttpRequest.newBuilder(uri)
-                .timeout(Duration.ofSeconds(60))
-                .header("Content-Type", "application/json")
-                .PUT(HttpRequest.BodyPublishers.ofString(config))
-                .build();
-        try (var client = HttpClient.newHttpClient()) {
-            await(worker::output, () -> {
-                assertTrue(worker.isAlive(), worker::output);
-                try {
-                    return client.send(request, BodyHandlers.ofString()).statusCode() / 100 == 2;
-                } catch (IOException e) {
-                    return false;
-                }
-            });
+    @Test
+    void anExactlyOnceSourceWritesEachLineOnceThroughADeath() throws Exception {
+        var topic = "numbered-lines";
+        nodes.create(topic, PARTITIONS);
+        var input = Files.createFile(folder.resolve("input"));
+        var connect = new ConnectWorker(nodes, folder, "exact-workers", ConnectWorker.EXACTLY_ONCE);
+        try (var lines = NumberedLines.start(input)) {
+            try (var worker = connect.start()) {
+                connect.configureExactSource(worker, input, topic);
+                Programs.awaitWhileAlive(worker, () -> ends(topic, READ_COMMITTED) > 0);
+                // A transaction is open, and has records in the log.
+                Programs.killWhen(worker, () -> ends(topic, READ_UNCOMMITTED) > ends(topic, READ_COMMITTED));
+            }
+            var open = ends(topic, READ_UNCOMMITTED) - ends(topic, READ_COMMITTED);
+            try (var worker = connect.start()) {
+                var count = lines.finish();
+                nodes.assertEachOnce(topic, PARTITIONS, count, worker::output);
+                System.out.println(count + " lines, each once; " + open + " were in the open transaction");
+            }
         }
+    }
+
+    private static long ends(String topic, IsolationLevel isolation) throws ExecutionException, InterruptedException {
+        return nodes.ends(topic, PARTITIONS, isolation);
     }
 
     private static List<String> lines(int from, int to) {
@@ -124,8 +100,7 @@ class ConnectTest {
     }
 
     private static void awaitCopied(Run worker, Path output, int count) throws IOException, InterruptedException {
-        await(worker::output, () -> {
-            assertTrue(worker.isAlive(), worker::output);
+        Programs.awaitWhileAlive(worker, () -> {
             var text = Files.exists(output) ? Files.readString(output) : "";
             return text.endsWith("\n") && text.lines().count() >= count;
         });

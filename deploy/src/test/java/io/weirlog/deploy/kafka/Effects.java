@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /// Counts what `Transfers` or `GrpcTransfers` has written: number N of the inputs lay in partition N mod P, and
 /// has its result in partition N / P mod P. There each has to be once, and after those that lay before it in
@@ -12,7 +13,10 @@ final class Effects {
     /// What follows from one fault may be a million others.
     private static final int ANOMALIES_MAX = 100;
 
-    private final int partitions;
+    private final int inputPartitions;
+    /// Whether a partition of the output is the right one for a number.
+    private final BiPredicate<Integer, Long> belongs;
+
     private final BitSet seen = new BitSet();
     /// By partition of the output, and of the input.
     private final long[][] last;
@@ -20,15 +24,25 @@ final class Effects {
     private final List<String> anomalies = new ArrayList<>();
 
     Effects(int partitions) {
-        this.partitions = partitions;
-        this.last = new long[partitions][partitions];
+        this(partitions, partitions, (partition, number) -> number / partitions % partitions == partition);
+    }
+
+    private Effects(int partitions, int inputPartitions, BiPredicate<Integer, Long> belongs) {
+        this.inputPartitions = inputPartitions;
+        this.belongs = belongs;
+        this.last = new long[partitions][inputPartitions];
         Arrays.stream(last).forEach(row -> Arrays.fill(row, -1));
+    }
+
+    /// For a program that has one input, and chooses the partitions itself.
+    static Effects inAnyPartition(int partitions) {
+        return new Effects(partitions, 1, (_, _) -> true);
     }
 
     void add(int partition, long offset, long number) {
         var place = partition + "@" + offset + ": ";
-        var of = (int) (number % partitions);
-        if (number / partitions % partitions != partition) {
+        var of = (int) (number % inputPartitions);
+        if (!belongs.test(partition, number)) {
             note(place + number + " belongs elsewhere");
         } else if (seen.get(Math.toIntExact(number))) {
             note(place + number + " is there again");

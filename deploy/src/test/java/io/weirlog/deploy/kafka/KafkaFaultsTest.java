@@ -66,7 +66,7 @@ class KafkaFaultsTest {
             var group = scene.groups().get(number % scene.groups().size());
             var victim = ofGroup
                     ? scene.nodes().group(group.name()).coordinator().id()
-                    : leader(scene.nodes(), number % PARTITIONS);
+                    : scene.nodes().leader(TOPIC, number % PARTITIONS);
             scene.nodes().processes.run(victim).kill();
             var killed = System.nanoTime();
             awaitProgress(scene);
@@ -75,16 +75,6 @@ class KafkaFaultsTest {
             scene.nodes().processes.start(victim);
         }
         System.out.println("until all had gone on after the killing of " + pauses);
-    }
-
-    private static int leader(KafkaNodes nodes, int partition) throws Exception {
-        var topic =
-                nodes.admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC);
-        return Objects.requireNonNull(topic)
-                .partitions()
-                .get(partition)
-                .leader()
-                .id();
     }
 
     /// Waits until more was written to each partition, and all groups have read that.

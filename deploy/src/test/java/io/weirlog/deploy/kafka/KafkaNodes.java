@@ -1,6 +1,7 @@
 package io.weirlog.deploy.kafka;
 
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
@@ -15,11 +16,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 
 /// Three real nodes, each with an address of its own on loopback and a port for Kafka's clients.
 final class KafkaNodes implements AutoCloseable {
@@ -78,6 +84,50 @@ final class KafkaNodes implements AutoCloseable {
     ConsumerGroupDescription group(String name) throws ExecutionException, InterruptedException {
         var described = admin.describeConsumerGroups(List.of(name)).all().get();
         return Objects.requireNonNull(described.get(name));
+    }
+
+    int leader(String topic, int partition) throws ExecutionException, InterruptedException {
+        var described = admin.describeTopics(List.of(topic)).allTopicNames().get();
+        var partitions = Objects.requireNonNull(described.get(topic)).partitions();
+        return partitions.get(partition).leader().id();
+    }
+
+    /// The sum of the group's offsets in the partitions of a topic.
+    long committed(String group, String topic) throws ExecutionException, InterruptedException {
+        var offsets = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata();
+        return offsets.get().entrySet().stream()
+                .filter(offset -> offset.getKey().topic().equals(topic))
+                .mapToLong(offset -> offset.getValue().offset())
+                .sum();
+    }
+
+    /// The sum of the offsets at which the partitions of a topic end for such a reader.
+    long ends(String topic, int partitions, IsolationLevel isolation) throws ExecutionException, InterruptedException {
+        var asked = IntStream.range(0, partitions)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .collect(Collectors.toMap(partition -> partition, _ -> OffsetSpec.latest()));
+        return admin.listOffsets(asked, new ListOffsetsOptions(isolation)).all().get().values().stream()
+                .mapToLong(end -> end.offset())
+                .sum();
+    }
+
+    /// Checks that the committed records of a topic are the numbers below `count`: each once, and ascending in
+    /// each partition.
+    ///
+    /// @param output that of the writing program, for a failure
+    void assertEachOnce(String topic, int partitions, long count, Supplier<String> output) {
+        var effects = Effects.inAnyPartition(partitions);
+        try (var reader = new CommittedReader(
+                bootstrap(),
+                topic,
+                partitions,
+                record -> effects.add(record.partition(), record.offset(), Long.parseLong(record.value())))) {
+            reader.readUntil(
+                    () -> topic + " has only " + effects + " of " + count + " numbers\n" + output.get(),
+                    () -> effects.complete() >= count);
+            reader.readToEnds();
+        }
+        assertEquals(List.of(), effects.anomalies(count), () -> topic + "\n" + output.get());
     }
 
     /// What to look at where a group that works in transactions does not go on.

@@ -1,7 +1,11 @@
 package io.weirlog.deploy.kafka;
 
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
+import io.weirlog.testing.Await.Condition;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,9 +17,11 @@ import java.util.stream.Stream;
 
 /// Java programs in processes of their own, with the libraries that they were written for.
 final class Programs {
-    private static final Path HOME = Repository.ROOT.resolve("deploy/programs");
+    static final Path HOME = Repository.ROOT.resolve("deploy/programs");
     /// Kafka Streams and Kafka Connect with all that they need.
     static final String CURRENT = HOME.resolve("target/lib") + "/*";
+    /// The classes behind `kafka-console-producer` and `kafka-console-consumer`.
+    static final String CONSOLE = CURRENT + File.pathSeparator + HOME.resolve("target/console") + "/*";
     /// All that Weirlog ships, with its own Java client.
     static final String WEIRLOG = Repository.ROOT.resolve("deploy/target/weirlog/lib") + "/*";
 
@@ -70,5 +76,26 @@ final class Programs {
                 main.endsWith(".java") ? HOME.resolve("src").resolve(main).toString() : main));
         command.addAll(List.of(arguments));
         return Run.of(new ProcessBuilder(command));
+    }
+
+    /// Waits for something that the program is to bring about, and fails at once if it ends.
+    static <E extends Exception> void awaitWhileAlive(Run program, Condition<E> condition) throws E {
+        await(program::output, () -> {
+            assertTrue(program.isAlive(), program::output);
+            return condition.holds();
+        });
+    }
+
+    /// Kills a program (-9) while the condition holds. The program stands still during each check.
+    static void killWhen(Run program, Condition<Exception> condition) throws Exception {
+        awaitWhileAlive(program, () -> {
+            program.pause();
+            var holds = condition.holds();
+            if (!holds) {
+                program.resume();
+            }
+            return holds;
+        });
+        program.kill();
     }
 }
