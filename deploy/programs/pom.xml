@@ -62,6 +62,21 @@
               <outputDirectory>${project.build.directory}/older</outputDirectory>
             </configuration>
           </execution>
+          <!-- Only what the console producer and consumer load. -->
+          <execution>
+            <id>lay-out-console-tools</id>
+            <phase>generate-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-tools-api</artifactId><version>${kafka.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></artifactItem>
+                <artifactItem><groupId>net.sf.jopt-simple</groupId><artifactId>jopt-simple</artifactId><version>5.0.4</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/console</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
