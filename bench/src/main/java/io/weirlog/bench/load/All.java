@@ -3,11 +3,14 @@ package io.weirlog.bench.load;
 import static io.weirlog.bench.load.Contenders.FSYNC;
 import static io.weirlog.bench.load.Contenders.KAFKA;
 import static io.weirlog.bench.load.Contenders.KAFKA_PORT;
+import static io.weirlog.bench.load.Contenders.KAFKA_PORT_FSYNC;
 import static io.weirlog.bench.load.Contenders.PAGE_CACHE;
 
 import io.weirlog.bench.Figures;
 import io.weirlog.record.Compression;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -28,8 +31,8 @@ public final class All implements Callable<Integer> {
     /// Small records take longer for the same bytes.
     private static final int SMALL_RECORDS_PART = 4;
 
-    /// The rounds of sizes are short, and their differences small.
-    private static final int SIZE_ROUNDS_TIMES = 2;
+    /// How long each kind of transaction is measured in a round.
+    private static final Duration TRANSACTIONS = Duration.ofSeconds(1);
 
     private static final Goals GOALS = withGoalsOfKafkaPort(new Goals())
             .atMost(0.5, Cases.latencyRow(RECORD_BYTES, RATE) + "p50 ms", PAGE_CACHE)
@@ -59,14 +62,18 @@ public final class All implements Callable<Integer> {
     @Option(names = "--quick", description = "One short round: says whether all works, and little about speed.")
     private boolean quick;
 
-    @Option(names = "--rounds", description = "Default 5.")
+    @Option(names = "--rounds", description = "Default 15.")
     private Optional<Integer> rounds = Optional.empty();
 
     /// How much is done for each figure.
     ///
     /// @param warmUp of each node: those of a cluster share the processors
-    /// @param transactions how long each kind of them is measured
-    private record Effort(int rounds, int mebibytes, Duration warmUp, Duration latency, Duration transactions) {}
+    private record Effort(int rounds, int mebibytes, Duration warmUp, Duration latency) {
+        /// These take longer.
+        int latencyRounds() {
+            return Math.ceilDiv(rounds, 2);
+        }
+    }
 
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new All()).execute(arguments));
@@ -75,12 +82,11 @@ public final class All implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         var effort = quick
-                ? new Effort(rounds.orElse(1), 32, Duration.ZERO, Duration.ofSeconds(2), Duration.ofSeconds(1))
-                : new Effort(
-                        rounds.orElse(5), 384, Duration.ofSeconds(40), Duration.ofSeconds(5), Duration.ofSeconds(2));
+                ? new Effort(rounds.orElse(1), 32, Duration.ZERO, Duration.ofSeconds(2))
+                : new Effort(rounds.orElse(15), 256, Duration.ofSeconds(60), Duration.ofSeconds(3));
         print("Three nodes, three replicas, acks=all", measure(3, effort), GOALS);
         print("One node", measure(1, effort), GOALS_OF_ONE);
-        SizeCost.print(quick ? effort.rounds() : SIZE_ROUNDS_TIMES * effort.rounds(), effort.warmUp(), System.out);
+        SizeCost.print(effort.rounds(), effort.warmUp(), System.out);
         return CommandLine.ExitCode.OK;
     }
 
@@ -95,33 +101,60 @@ public final class All implements Callable<Integer> {
 
     private static Figures measure(int nodes, Effort effort) throws Exception {
         try (var contenders = Contenders.startTwoClusters(nodes)) {
-            var names = contenders.names();
-            var figures = new Figures(names, KAFKA);
+            var figures = Figures.comparedByRounds(contenders.names(), KAFKA);
             var cases = new Cases(figures, nodes, PARTITIONS, "all", Compression.NONE, true);
-            // Both clusters get the same time, which Weirlog's contenders share.
+            // Both clusters get the same time. Weirlog's two protocols share it; its two classes run the same code.
             var warmUp = effort.warmUp().multipliedBy(nodes);
+            var shares = Map.of(KAFKA, warmUp, PAGE_CACHE, warmUp.dividedBy(2), KAFKA_PORT, warmUp.dividedBy(2));
             contenders.each(
-                    "warm-up",
-                    (name, contender) -> cases.warmUp(
-                            contender, name.equals(KAFKA) ? warmUp : warmUp.dividedBy(names.size() - 1), true));
-            for (var round = 1; round <= effort.rounds(); round++) {
-                contenders.eachInRound(round, effort.rounds(), (name, contender) -> {
-                    cases.throughput(name, contender, SMALL_RECORD_BYTES, effort.mebibytes() / SMALL_RECORDS_PART);
-                    cases.throughput(name, contender, RECORD_BYTES, effort.mebibytes());
-                    cases.latency(name, contender, RECORD_BYTES, RATE, effort.latency());
-                    if (nodes > 1) {
-                        cases.transactions(name, contender, SMALL_RECORD_BYTES, effort.transactions());
-                        cases.transactions(name, contender, RECORD_BYTES, effort.transactions());
-                        cases.commits(name, contender, RECORD_BYTES, effort.transactions());
-                    }
-                });
+                    "warm-up", (name, one) -> cases.warmUp(one, shares.getOrDefault(name, Duration.ZERO), nodes > 1));
+            contenders.inRounds(
+                    "small records",
+                    effort.rounds(),
+                    (name, one) ->
+                            cases.throughput(name, one, SMALL_RECORD_BYTES, effort.mebibytes() / SMALL_RECORDS_PART));
+            contenders.inRounds(
+                    "large records",
+                    effort.rounds(),
+                    (name, one) -> cases.throughput(name, one, RECORD_BYTES, effort.mebibytes()));
+            contenders.inRounds(
+                    "latency",
+                    effort.latencyRounds(),
+                    (name, one) -> cases.latency(name, one, RECORD_BYTES, RATE, effort.latency()));
+            if (nodes > 1) {
+                measureTransactions(contenders, cases, effort);
             }
             return figures;
         }
     }
 
+    private static void measureTransactions(Contenders contenders, Cases cases, Effort effort) throws Exception {
+        for (var bytes : List.of(SMALL_RECORD_BYTES, RECORD_BYTES)) {
+            for (var interval : Cases.COMMIT_INTERVALS) {
+                contenders.inRounds(
+                        "transactions",
+                        effort.rounds(),
+                        withOwnClients((name, one) -> cases.transactions(name, one, bytes, interval, TRANSACTIONS)));
+            }
+        }
+        contenders.inRounds(
+                "commits",
+                effort.latencyRounds(),
+                withOwnClients((name, one) -> cases.commits(name, one, RECORD_BYTES, TRANSACTIONS)));
+    }
+
+    /// Leaves out the Kafka port, which has no goal for transactions.
+    private static Contenders.Step withOwnClients(Contenders.Step step) {
+        return (name, contender) -> {
+            if (!name.equals(KAFKA_PORT) && !name.equals(KAFKA_PORT_FSYNC)) {
+                step.of(name, contender);
+            }
+        };
+    }
+
     private static void print(String title, Figures figures, Goals goals) {
-        System.out.printf("%n## %s%n%nMedians (lowest–highest), ×: of Kafka's.%n%n", title);
+        System.out.printf("%n## %s%n%n", title);
+        System.out.printf("Medians (lowest–highest), ×: of Kafka's in the same round (95 %% confidence).%n%n");
         figures.print(System.out);
         System.out.println();
         goals.print(figures, System.out);

@@ -17,6 +17,7 @@ import org.HdrHistogram.Histogram;
 ///
 /// @param nodes and replicas of each partition
 record Cases(Figures figures, int nodes, int partitions, String acks, Compression compression, boolean idempotent) {
+    static final List<Duration> COMMIT_INTERVALS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
     static final String CPU_EACH = "CPU µs per node and record";
     static final String SWITCHES_EACH = "context switches per node and record";
 
@@ -30,6 +31,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     private static final int DEFAULT_BATCH_BYTES = 128 * 1024;
     private static final int WARM_UP_BATCH_BYTES = 16 * 1024;
     private static final int WARM_UP_RECORD_BYTES = 512;
+    private static final int WARM_UP_SMALL_RECORD_BYTES = 100;
     private static final int WARM_UP_MEBIBYTES = 48;
     private static final int WARM_UP_RATE = 4_000;
     private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
@@ -38,7 +40,8 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
     private static final Duration DEFAULT_LINGER = Duration.ofMillis(5);
-    private static final List<Duration> COMMIT_INTERVALS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
+    /// Of a transaction that is not measured: a new producer takes its memory, and its connections speed up.
+    private static final Duration TRANSACTION_LEAD = Duration.ofMillis(20);
     /// Long enough for nothing to be left of the transaction before.
     private static final Duration COMMIT_APART = Duration.ofMillis(50);
 
@@ -66,7 +69,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         Folders.awaitGone(contender.nodes().folder(), topic);
     }
 
-    /// Sends many small requests of each kind, in turns, until the time is over. Three nodes on two processors need
+    /// Sends small and large requests of each kind, in turns, until the time is over. Three nodes on two processors need
     /// minutes until their code is compiled, and the compiler takes a third of the machine meanwhile.
     ///
     /// @param transactions whether they are among the requests
@@ -80,8 +83,13 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
                 workload.consume(2 * records);
                 workload.latency(writingAtOnce(), WARM_UP_RATE, Duration.ZERO, WARM_UP_STEP);
                 if (transactions) {
-                    inTransactions(contender, workload, load -> load.commit(partitions, Duration.ZERO, WARM_UP_STEP));
+                    inTransactions(contender, workload, load -> {
+                        load.commit(partitions, Duration.ZERO, WARM_UP_STEP);
+                        var _ = load.write(TRANSACTION_LEAD, WARM_UP_STEP.dividedBy(2));
+                    });
                 }
+                new Workload(contender, workload.topic(), WARM_UP_SMALL_RECORD_BYTES)
+                        .produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), 4 * records);
             });
         }
     }
@@ -143,15 +151,15 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     }
 
     /// Transactions as large as they get in some time.
-    void transactions(String name, Contender contender, int recordBytes, Duration measured) throws Exception {
-        for (var interval : COMMIT_INTERVALS) {
-            withTransactions(contender, recordBytes, load -> {
-                var written = load.write(interval, measured);
-                var row = transactionsRow(recordBytes, interval);
-                figures.add(row + "records/s", name, written.measured().recordsPerSecond());
-                figures.add(row + "ms each", name, written.millisPerTransaction());
-            });
-        }
+    void transactions(String name, Contender contender, int recordBytes, Duration interval, Duration measured)
+            throws Exception {
+        withTransactions(contender, recordBytes, load -> {
+            var _ = load.write(TRANSACTION_LEAD, TRANSACTION_LEAD);
+            var written = load.write(interval, measured);
+            var row = transactionsRow(recordBytes, interval);
+            figures.add(row + "records/s", name, written.measured().recordsPerSecond());
+            figures.add(row + "ms each", name, written.millisPerTransaction());
+        });
     }
 
     /// Small transactions over all partitions.

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /// Clusters that are up at the same time and take turns: what disturbs the machine for a while meets all of them.
@@ -71,9 +70,10 @@ final class Contenders implements AutoCloseable {
             var weirlog = WeirlogNodes.started(folder, nodes, Map.of(), new WeirlogNodes.Extras(true, ""));
             contenders.started.put(FSYNC, new WeirlogContender(weirlog, "fsync"));
             contenders.started.put(PAGE_CACHE, new WeirlogContender(weirlog, "page-cache"));
-            contenders.started.put(KAFKA_PORT_FSYNC, KafkaContender.withWeirlog(weirlog, "fsync"));
-            contenders.started.put(KAFKA_PORT, KafkaContender.withWeirlog(weirlog, "page-cache"));
+            // In the middle, so that its turn is next to those that have its guarantee.
             contenders.started.put(KAFKA, start(KAFKA, Files.createDirectory(contenders.folder.resolve(KAFKA)), nodes));
+            contenders.started.put(KAFKA_PORT, KafkaContender.withWeirlog(weirlog, "page-cache"));
+            contenders.started.put(KAFKA_PORT_FSYNC, KafkaContender.withWeirlog(weirlog, "fsync"));
             return contenders;
         } catch (Exception e) {
             contenders.close();
@@ -114,28 +114,24 @@ final class Contenders implements AutoCloseable {
 
     /// One after the other, each in the order in which they were named.
     void each(String what, Step step) throws Exception {
-        each(what, started.entrySet(), step);
-    }
-
-    /// In the one order in even rounds and in the other in odd ones, so that none is always the first, or the last.
-    void eachInRound(int round, int rounds, Step step) throws Exception {
-        each("round " + round + " of " + rounds, order(round), step);
-    }
-
-    /// The same without a word, for short steps.
-    void inTurn(int turn, Step step) throws Exception {
-        for (var one : order(turn)) {
+        for (var one : started.entrySet()) {
+            System.err.printf("%s: %s%n", what, one.getKey());
             step.of(one.getKey(), one.getValue());
         }
     }
 
-    private Set<Map.Entry<String, Contender>> order(int turn) {
-        return (turn % 2 == 0 ? started : started.reversed()).entrySet();
+    /// Measures one thing round after round. The machine's speed changes within seconds: the shorter the step,
+    /// the more alike it is for all contenders of a round.
+    void inRounds(String what, int rounds, Step step) throws Exception {
+        for (var round = 1; round <= rounds; round++) {
+            System.err.printf("%s: round %d of %d%n", what, round, rounds);
+            inTurn(round, step);
+        }
     }
 
-    private static void each(String what, Set<Map.Entry<String, Contender>> contenders, Step step) throws Exception {
-        for (var one : contenders) {
-            System.err.printf("%s: %s%n", what, one.getKey());
+    /// In the one order in even turns and in the other in odd ones, so that none is always the first, or the last.
+    void inTurn(int turn, Step step) throws Exception {
+        for (var one : (turn % 2 == 0 ? started : started.reversed()).entrySet()) {
             step.of(one.getKey(), one.getValue());
         }
     }

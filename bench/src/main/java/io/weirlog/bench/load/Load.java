@@ -49,16 +49,16 @@ public final class Load implements Callable<Integer> {
             paramLabel = "CASE")
     private Set<Case> cases = EnumSet.noneOf(Case.class);
 
-    @Option(names = "--rounds", defaultValue = "5", description = "Default ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", defaultValue = "11", description = "Default ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--record-bytes", split = ",", defaultValue = "100,1024", description = "Sizes of record values.")
     private List<Integer> recordBytes = List.of();
 
-    @Option(names = "--mebibytes", defaultValue = "512", description = "How much is moved in a round, of each size.")
+    @Option(names = "--mebibytes", defaultValue = "256", description = "How much is moved in a round, of each size.")
     private int mebibytes;
 
-    @Option(names = "--warm-up-seconds", defaultValue = "40", description = "For each node of a cluster; default 40.")
+    @Option(names = "--warm-up-seconds", defaultValue = "60", description = "For each node of a cluster; default 60.")
     private int warmUpSeconds;
 
     @Option(names = "--acks", defaultValue = "all", description = "none, leader or all; default ${DEFAULT-VALUE}.")
@@ -87,7 +87,7 @@ public final class Load implements Callable<Integer> {
 
     @Option(
             names = "--transaction-seconds",
-            defaultValue = "4",
+            defaultValue = "1",
             description = "How long each kind of transaction is measured.")
     private int transactionSeconds;
 
@@ -111,7 +111,7 @@ public final class Load implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var figures = new Figures(only, only.getLast());
+        var figures = Figures.comparedByRounds(only, only.getLast());
         var measured = new Cases(
                 figures,
                 nodes,
@@ -125,9 +125,7 @@ public final class Load implements Callable<Integer> {
                 contenders.each(
                         "warm-up",
                         (_, contender) -> measured.warmUp(contender, warmUp, cases.contains(Case.TRANSACTIONS)));
-                for (var round = 1; round <= rounds; round++) {
-                    contenders.eachInRound(round, rounds, (name, contender) -> measure(name, contender, measured));
-                }
+                measure(contenders, measured);
             }
             if (cases.contains(Case.FAILOVER)) {
                 contenders.each("failover", (name, contender) -> failover(name, contender, measured));
@@ -138,30 +136,45 @@ public final class Load implements Callable<Integer> {
         }
         System.out.printf(
                 "%d nodes, %d partitions, acks=%s, idempotent=%s, compression=%s; medians of %d rounds of %d MiB"
-                        + " (lowest–highest, ×: of the last column)%n%n",
+                        + " (lowest–highest); ×: of the last column in the same round, median (95 %% confidence)%n%n",
                 nodes, partitions, acks, idempotent, compression, rounds, mebibytes);
         figures.print(System.out);
         return CommandLine.ExitCode.OK;
     }
 
-    private void measure(String name, Contender contender, Cases measured) throws Exception {
+    private void measure(Contenders contenders, Cases measured) throws Exception {
         if (cases.contains(Case.THROUGHPUT)) {
             for (var bytes : recordBytes) {
-                measured.throughput(name, contender, bytes, mebibytes);
+                contenders.inRounds(
+                        "throughput", rounds, (name, one) -> measured.throughput(name, one, bytes, mebibytes));
             }
         }
         if (cases.contains(Case.LATENCY)) {
+            var duration = Duration.ofSeconds(latencySeconds);
             for (var rate : rates) {
-                measured.latency(name, contender, recordBytes.getLast(), rate, Duration.ofSeconds(latencySeconds));
+                contenders.inRounds(
+                        "latency",
+                        rounds,
+                        (name, one) -> measured.latency(name, one, recordBytes.getLast(), rate, duration));
             }
         }
         if (cases.contains(Case.TRANSACTIONS)) {
-            var duration = Duration.ofSeconds(transactionSeconds);
-            for (var bytes : recordBytes) {
-                measured.transactions(name, contender, bytes, duration);
-            }
-            measured.commits(name, contender, recordBytes.getLast(), duration);
+            transactions(contenders, measured);
         }
+    }
+
+    private void transactions(Contenders contenders, Cases measured) throws Exception {
+        var duration = Duration.ofSeconds(transactionSeconds);
+        for (var bytes : recordBytes) {
+            for (var interval : Cases.COMMIT_INTERVALS) {
+                contenders.inRounds(
+                        "transactions",
+                        rounds,
+                        (name, one) -> measured.transactions(name, one, bytes, interval, duration));
+            }
+        }
+        contenders.inRounds(
+                "commits", rounds, (name, one) -> measured.commits(name, one, recordBytes.getLast(), duration));
     }
 
     private void failover(String name, Contender contender, Cases measured) throws Exception {

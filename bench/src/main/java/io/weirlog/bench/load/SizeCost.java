@@ -31,12 +31,10 @@ final class SizeCost {
                 contender.createTopic(name, partitions, 1);
                 measure(contender, partitions, new Figures(names, "")); // Opens the files.
             });
-            for (var round = 1; round <= rounds; round++) {
-                contenders.eachInRound(
-                        round,
-                        rounds,
-                        (name, contender) -> measure(contender, PARTITIONS.get(names.indexOf(name)), figures));
-            }
+            contenders.inRounds(
+                    "sizes",
+                    rounds,
+                    (name, contender) -> measure(contender, PARTITIONS.get(names.indexOf(name)), figures));
         }
         out.printf("%n## What size costs%n%n");
         out.printf("Medians (lowest–highest), ×: of one partition's in the same round (95 %% confidence).%n%n");
