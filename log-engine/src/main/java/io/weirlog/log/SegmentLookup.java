@@ -15,6 +15,9 @@ import java.util.OptionalLong;
 /// before the one that it found: of the two, at most one can be the damaged one, and from either of them
 /// nothing is missed.
 final class SegmentLookup {
+    /// How far behind the last entry of a time index a later batch is looked for.
+    private static final int CHECKED_BYTES_MAX = 64 << 10;
+
     private final Segment segment;
     private final Indexes source;
     private final int end;
@@ -194,21 +197,32 @@ final class SegmentLookup {
     }
 
     /// Whether a finished time index ends with the segment's latest time. The entries of a shortened one are all
-    /// true, so only the batches behind the last entry reveal it. Where times rise, these are few.
+    /// true, so only the batches behind the last entry reveal it. Where times do not rise, those are most of
+    /// the segment, and appends wait for this check. So it reads only the first and the last of them.
     private boolean endsWithLatest(TimeIndex times) throws IOException {
         if (times.entries() > 0 && !hasBatch(times.lastOffset(), times.lastTimestampMillis())) {
             return false;
         }
-        try (var headers = walkFrom(times.lastOffset())) {
-            while (headers.next()) {
-                if (headers.header().recordCount() > 0
-                        && headers.header().maxTimestamp() > times.lastTimestampMillis()) {
-                    return false;
-                }
-            }
-            return true;
+        try {
+            return !findsLater(walkFrom(times.lastOffset()), times, CHECKED_BYTES_MAX)
+                    && !findsLater(walkFromPosition(Math.max(0, end - 1)), times, end);
         } catch (CorruptLogException e) {
             return true; // No better index can be made. A read of the damaged batch reports it.
+        }
+    }
+
+    /// @param bytesMax of the batches behind the last entry
+    private static boolean findsLater(HeaderCursor walk, TimeIndex times, int bytesMax) throws IOException {
+        try (var headers = walk) {
+            var bytes = 0;
+            while (bytes < bytesMax && headers.next()) {
+                var header = headers.header();
+                if (header.recordCount() > 0 && header.maxTimestamp() > times.lastTimestampMillis()) {
+                    return true;
+                }
+                bytes += header.baseOffset() > times.lastOffset() ? header.sizeBytes() : 0;
+            }
+            return false;
         }
     }
 

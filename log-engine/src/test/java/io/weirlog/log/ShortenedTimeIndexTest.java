@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
@@ -14,6 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// X2: a time index that lost its last entries does not make its segment look older.
 class ShortenedTimeIndexTest {
@@ -60,6 +62,61 @@ class ShortenedTimeIndexTest {
             assertEquals(
                     Optional.of(new TimestampAndOffset(LATEST, new Offset(3))),
                     log.findByTimestamp(LATEST, log.logEndOffset()));
+        }
+    }
+
+    /// The first batch is followed by 5 MB that are not later.
+    private void writeLongPlateau(boolean rolled, long lastTimeMillis) throws IOException {
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            append(log, TestLogs.NOW + 1);
+            for (var i = 0; i < 1000; i++) {
+                append(log, TestLogs.NOW);
+            }
+            append(log, lastTimeMillis);
+            if (rolled) {
+                log.roll();
+            }
+        }
+    }
+
+    /// The owner does the check, and other partitions wait for it.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCheckReadsLittleWhereTimesDoNotRise(boolean rolled) throws IOException {
+        writeLongPlateau(rolled, TestLogs.NOW);
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            var before = disk.faults().calls(Operation.READ);
+            append(log, TestLogs.NOW);
+            log.applyRetention(TestLogs.NOW, log.logEndOffset());
+            var reads = disk.faults().calls(Operation.READ) - before;
+            assertTrue(reads < 50, reads + " reads");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLaterTimeAtTheEndOfTheSegmentIsNoticed(boolean rolled) throws IOException {
+        writeLongPlateau(rolled, LATEST);
+        try (var index = disk.openForWrite(LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.TIME_INDEX))) {
+            index.truncate(TimeIndex.ENTRY_BYTES);
+        }
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            assertEquals(new RetentionOutcome(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
+        }
+    }
+
+    @Test
+    void aSegmentThatIsCompletedAnewHasItsNewTime() throws IOException {
+        write(true);
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            assertTrue(log.findByTimestamp(LATEST, log.logEndOffset()).isPresent());
+            log.truncateTo(new Offset(3));
+            append(log, LATEST + 1);
+            log.roll();
+            assertEquals(
+                    Optional.of(new TimestampAndOffset(LATEST + 1, new Offset(3))),
+                    log.findByTimestamp(LATEST + 1, log.logEndOffset()));
         }
     }
 
