@@ -39,7 +39,7 @@ final class IndexFiles {
 
     private Optional<SegmentIndexes> buildFinished(int sizeBytes, boolean synced) throws IOException {
         try {
-            return Optional.of(finish(build(sizeBytes), synced));
+            return Optional.of(finish(fill(createWithRoom(), sizeBytes), synced));
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
@@ -47,6 +47,18 @@ final class IndexFiles {
             // Half-written files might pass for whole ones later.
             delete();
             return Optional.empty();
+        }
+    }
+
+    /// On a full disk this fails at once, not after the whole segment was read.
+    private SegmentIndexes createWithRoom() throws IOException {
+        var empty = SegmentIndexes.create(context, segment.baseOffset());
+        try {
+            empty.times().makeRoom();
+            return empty;
+        } catch (IOException | RuntimeException | InternalError e) {
+            empty.close();
+            throw e;
         }
     }
 

@@ -60,6 +60,29 @@ class LostIndexOnFullDiskTest {
         }
     }
 
+    /// The owner tries with each retention pass, and other partitions wait for it.
+    @Test
+    void aRepairWithoutRoomDoesNotReadTheSegment() throws Exception {
+        var disk = new FaultyStorage(1);
+        try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
+            log.beginEpoch(TestLogs.EPOCH);
+            for (var i = 0; i < 100; i++) {
+                log.append(List.of(TestLogs.batch(1, 5000)), TestLogs.EPOCH, TestLogs.NOW);
+            }
+            log.roll();
+        }
+        disk.flipBit(LogFileNames.segmentFile(DIRECTORY, 0, LogFileNames.TIME_INDEX), 7 * Byte.SIZE);
+        try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
+            assertTrue(log.findByTimestamp(TestLogs.NOW, log.logEndOffset()).isPresent());
+            disk.faults().limitGrowth(0);
+            var before = disk.faults().calls(Operation.READ);
+            log.applyRetention(TestLogs.NOW, log.logEndOffset());
+            var reads = disk.faults().calls(Operation.READ) - before;
+            assertTrue(reads < 10, reads + " reads");
+            disk.faults().calm();
+        }
+    }
+
     @Test
     void anIndexTriesToGrowOncePerInterval() throws Exception {
         var disk = new FaultyStorage(1);
