@@ -77,11 +77,11 @@ final class LogProducers {
 
     /// Keeps the table as it is at the log's end, and the checksums of the transaction indexes.
     void snapshot(LogView view) throws IOException {
-        checksums.store(view);
         // What a log without a batch says of its producers needs no file.
         if (view.sizeBytes() > 0 || !table.isEmpty()) {
             snapshots.write(view.logEndOffset(), table);
         }
+        checksums.storeIfThereIsRoom(view);
     }
 
     void prune(LogView view) throws IOException {

@@ -69,25 +69,28 @@ final class TransactionChecksums {
         current.subMap(from, to).clear();
     }
 
-    /// Replaces the file if it is outdated (L7). A log without aborts never gets one.
-    void store(LogView view) throws IOException {
+    /// Replaces the file if it is outdated (L7). A log without aborts never gets one. A full disk postpones
+    /// this to the next call.
+    void storeIfThereIsRoom(LogView view) throws IOException {
         forget(0, view.segment(0).baseOffset());
         if (current.equals(stored)) {
             return;
         }
         var text = new StringBuilder(VERSION + "\n");
         current.forEach((base, checksum) -> text.append(base + " " + checksum + "\n"));
-        SmallFiles.replace(context.storage(), context.file(LogFileNames.TRANSACTION_CHECKSUMS), text.toString());
-        stored = Map.copyOf(current);
-    }
-
-    /// As [#store], for steps that must succeed on a full disk.
-    void storeIfThereIsRoom(LogView view) throws IOException {
+        var file = context.file(LogFileNames.TRANSACTION_CHECKSUMS);
         try {
-            store(view);
+            SmallFiles.replace(context.storage(), file, text.toString());
+            stored = Map.copyOf(current);
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
+            }
+            context.storage().delete(SmallFiles.temporary(file));
+            if (!current.entrySet().containsAll(stored.entrySet())) {
+                // An outdated checksum would make a start rewrite an index, and fail for lack of room.
+                context.storage().delete(file);
+                stored = Map.of();
             }
         }
     }

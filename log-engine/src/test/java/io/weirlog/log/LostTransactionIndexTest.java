@@ -9,6 +9,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
+import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
@@ -256,6 +257,79 @@ class LostTransactionIndexTest {
         open(disk).close();
         disk.delete(index(0));
         assertRebuilt(disk, whole);
+    }
+
+    @Test
+    void aRollNeedsNoRoomForChecksums() throws IOException {
+        var disk = crashWithTwoSegments();
+        open(disk).close();
+        disk.delete(directory.resolve(LogFileNames.TRANSACTION_CHECKSUMS));
+        disk.faults().limitGrowth(0);
+        try (var log = open(disk)) {
+            log.roll();
+            disk.faults().calm();
+        }
+        var whole = disk.content(index(0));
+        disk.delete(index(0));
+        assertRebuilt(disk, whole);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aRollThatCannotOpenItsFilesIsRepeated(int filesLeft) throws IOException {
+        var disk = CrashRun.newDisk(1);
+        try (var log = CrashRun.open(disk, LogConfig.defaults())) {
+            log.beginEpoch(TestLogs.EPOCH);
+            write(log, 1);
+            abort(log, 1);
+            disk.faults().limitOpenFiles(filesLeft);
+            try {
+                log.roll();
+            } catch (SystemLimitException e) {
+                assertFalse(log.isPoisoned());
+            }
+            disk.faults().calm();
+            log.roll();
+            assertTrue(disk.exists(CrashRun.DIRECTORY.resolve(LogFileNames.TRANSACTION_CHECKSUMS)));
+        }
+    }
+
+    /// An outdated checksum would make the start write an index, for which a full disk has no room.
+    @Test
+    void aCompactionOnAFullDiskLeavesNoOutdatedChecksum() throws Exception {
+        var disk = CrashRun.newDisk(1);
+        var config = LogConfig.builder().compacted(true).build();
+        var checksums = CrashRun.DIRECTORY.resolve(LogFileNames.TRANSACTION_CHECKSUMS);
+        var swap = LogFileNames.swapFile(CrashRun.DIRECTORY, new LogFileNames.SwapRange(0, 14));
+        FaultyStorage crashed;
+        try (var log = CrashRun.open(disk, config)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            write(log, 1);
+            abort(log, 1);
+            log.append(List.of(TestLogs.batch(5, 1), TestLogs.batch(5, 1)), TestLogs.EPOCH, TestLogs.NOW);
+            write(log, 2);
+            abort(log, 2);
+            log.roll();
+            assertTrue(disk.exists(checksums));
+            disk.faults().onBoundary(_ -> {
+                if (disk.exists(swap)) {
+                    disk.faults().limitGrowth(0);
+                }
+            });
+            OwnerThread owner = step -> {
+                step.run();
+                disk.faults().calm();
+            };
+            var memory = new CompactionMemory(16 * OffsetMap.SLOT_BYTES, 0.5, 1, 1);
+            log.compaction().clean(owner, memory, _ -> {}, log.logEndOffset(), TestLogs.NOW);
+            disk.faults().onBoundary(_ -> {});
+            crashed = disk.recoverAs(LossMode.ALL_KEPT, 1);
+        }
+        crashed.faults().limitGrowth(0);
+        try (var log = CrashRun.open(crashed, config)) {
+            assertEquals(List.of(2L), abortedProducers(log));
+            crashed.faults().calm();
+        }
     }
 
     /// Without a checksum only the file itself reveals its damage.
