@@ -119,7 +119,7 @@ class ProgramFaultsTest {
                         .add(role.getKey());
             }
             // KafkaJS comes back from the death of its coordinator as a new member, and the next coordinator waits
-            // 45 s for the former one. That node goes last, so that the test waits only once.
+            // a session (10 s) for the former one. That node goes last, so that the test waits only once.
             if (byNode.size() > 1) {
                 byNode.remove(coordinator(nodes, KAFKA_JS));
             }

@@ -204,7 +204,8 @@ public final class GroupRecordCodec {
                 .setEpoch(meta.epoch())
                 .setAssignor(assignor(meta.assignor()))
                 .setMetadataIndex(meta.metadataIndex())
-                .setMemberCount(meta.classicMembers());
+                .setMemberCount(meta.classicMembers())
+                .setSessionTimeoutMillisMax(meta.sessionMillisMax());
         meta.requests().forEach(request -> record.addRequestIds(GroupRequests.bytes(request)));
         meta.replacedMembers().forEach(member -> record.addReplacedMemberIds(member.value()));
         meta.emptySinceMillis().ifPresent(record::setEmptySinceMillis);
@@ -223,6 +224,7 @@ public final class GroupRecordCodec {
                         .flatMap(id -> GroupRequests.requestId(id).stream())
                         .toList(),
                 record.getMemberCount(),
+                record.getSessionTimeoutMillisMax(),
                 replaced);
     }
 

@@ -47,9 +47,10 @@ class GroupRecordCodecTest {
                             12,
                             List.of(new UUID(5, 6)),
                             3,
+                            10_000,
                             List.of(new MemberId("former")))),
             new GroupRecord.GroupChanged(
-                    GROUP, new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, List.of())),
+                    GROUP, new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of())),
             new GroupRecord.GroupRemoved(GROUP),
             new GroupRecord.MemberChanged(
                     GROUP,
@@ -142,16 +143,16 @@ class GroupRecordCodecTest {
         }
     }
 
-    /// Brokers that know no request ids and no member counts have written these values, and read them: they skip what
-    /// comes behind.
+    /// Brokers that know no request ids, member counts and session timeouts have written these values, and
+    /// read them: they skip what comes behind.
     @Test
     void valuesWithLaterFieldsBeginLikeThoseWithout() throws MalformedRecordException {
         assertValue(
                 "080710e8071803200c",
-                "2a100000000000000005000000000000000630033a06666f726d6572",
+                "2a100000000000000005000000000000000630033a06666f726d657240904e",
                 new GroupRecord.GroupChanged(
                         GROUP,
-                        new GroupMeta(7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, List.of())),
+                        new GroupMeta(7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, 0, List.of())),
                 RECORDS.get(0));
         assertValue(
                 "084d10031a0e646f6e6520627920686f73742d31208827280c",
@@ -168,6 +169,14 @@ class GroupRecordCodecTest {
                                 Optional.empty(),
                                 OptionalLong.empty())),
                 RECORDS.get(11));
+    }
+
+    @Test
+    void aGenerationWithoutASessionTimeoutIsRead() throws MalformedRecordException {
+        var meta = new GroupMeta(7, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 3, 0, List.of());
+        assertEquals(
+                new GroupRecord.GroupChanged(GROUP, meta),
+                GroupRecordCodec.decode(hex("0a07726561646572731200"), Optional.of(hex("080718013003"))));
     }
 
     private static void assertValue(String hex, String requestHex, GroupRecord without, GroupRecord with)

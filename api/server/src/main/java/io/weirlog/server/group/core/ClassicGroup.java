@@ -59,12 +59,32 @@ final class ClassicGroup {
     void awaitReturn(Now now) {
         generation = meta().epoch();
         state = State.PREPARING_REBALANCE;
-        joinPhase.beginReturn(meta().classicMembers(), now);
+        joinPhase.beginReturn(meta().classicMembers(), storedSessionMillis(), now);
         rebalanceReason = "its coordinator has changed";
     }
 
     private GroupMeta meta() {
         return store.group(id).map(Group::meta).orElse(GroupMeta.NEW);
+    }
+
+    /// The longest session timeout in the stored generation. Records of older versions have none.
+    private int storedSessionMillis() {
+        var stored = meta().sessionMillisMax();
+        return Math.min(stored == 0 ? GroupConfig.SESSION_MILLIS_DEFAULT : stored, config.sessionMillisMax());
+    }
+
+    /// A member or its successor has named a session timeout within a generation. The next coordinator must
+    /// wait that long (G4). During a rebalance the stored timeout only rises: some members of the generation
+    /// may be missing here.
+    void storeSession(ClassicTerms terms, Changes changes) {
+        var stored = storedSessionMillis();
+        var longest = state == State.PREPARING_REBALANCE
+                ? Math.max(stored, terms.sessionMillis())
+                : members.sessionMillisMax();
+        if (meta().hasMembers() && longest != stored) {
+            changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(longest)));
+            changes.endPart();
+        }
     }
 
     GroupId id() {
@@ -150,6 +170,7 @@ final class ClassicGroup {
             changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id())));
             changes.endPart();
         }
+        storeSession(next.terms(), changes);
     }
 
     /// Refuses a static member whose place another process has taken, under this coordinator or an earlier one. It
@@ -188,7 +209,11 @@ final class ClassicGroup {
                 && ref.instance().flatMap(members::named).isEmpty()
                 && !members.isFull()) {
             members.add(ClassicMember.returning(
-                    ref.member(), ref.instance(), config.rebalanceMillisMax(), now.monotonicMillis()));
+                    ref.member(),
+                    ref.instance(),
+                    storedSessionMillis(),
+                    config.rebalanceMillisMax(),
+                    now.monotonicMillis()));
             returned(ref.member(), now);
         }
         var refused = members.stranger(ref.member(), ref.instance())
@@ -336,7 +361,8 @@ final class ClassicGroup {
             return; // All went before there was a generation.
         }
         generation = rules.nextGroupEpoch(meta.epoch(), generation);
-        changes.put(new GroupRecord.GroupChanged(id, meta.inGeneration(generation, emptySince, members.size())));
+        var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax());
+        changes.put(new GroupRecord.GroupChanged(id, next));
         changes.endPart();
     }
 

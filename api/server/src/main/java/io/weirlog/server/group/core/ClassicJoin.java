@@ -69,6 +69,7 @@ final class ClassicJoin {
                 return Optional.of(ClassicRefusals.full(group.id()));
             }
             group.returned(id, changes.now());
+            group.storeSession(join.terms(), changes);
         }
         return enter();
     }
@@ -89,6 +90,7 @@ final class ClassicJoin {
         }
         var saysTheSame = member.terms().protocols().equals(join.terms().protocols());
         member.says(join.terms());
+        group.storeSession(join.terms(), changes);
         // A leader that has assigned joins again when topics have changed, of which its metadata say nothing.
         var goesOn = saysTheSame
                 && switch (group.state()) {

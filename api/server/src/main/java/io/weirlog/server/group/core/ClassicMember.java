@@ -36,10 +36,11 @@ final class ClassicMember {
 
     /// One of whom this coordinator knows nothing but that it was a member before. It has to join again.
     ///
+    /// @param sessionMillis the longest of its generation: that may be its own
     /// @param rebalanceMillis as long as any member may take: it may have asked for that
-    static ClassicMember returning(MemberId id, Optional<InstanceId> instance, int rebalanceMillis, long nowMillis) {
-        var session = GroupConfig.SESSION_MILLIS_DEFAULT;
-        var terms = new ClassicTerms(instance, "", "", session, rebalanceMillis, "", List.of(), Set.of());
+    static ClassicMember returning(
+            MemberId id, Optional<InstanceId> instance, int sessionMillis, int rebalanceMillis, long nowMillis) {
+        var terms = new ClassicTerms(instance, "", "", sessionMillis, rebalanceMillis, "", List.of(), Set.of());
         var member = new ClassicMember(id, terms, nowMillis);
         member.isIntroduced = true;
         return member;

@@ -167,6 +167,14 @@ final class ClassicMembers {
                 .orElse(0);
     }
 
+    /// The longest session timeout; 0 without members.
+    int sessionMillisMax() {
+        return members.values().stream()
+                .mapToInt(member -> member.terms().sessionMillis())
+                .max()
+                .orElse(0);
+    }
+
     /// What the group is for; empty text while nobody has said it.
     String protocolType() {
         return first(ClassicMember::isKnown)

@@ -14,6 +14,7 @@ import java.util.UUID;
 /// @param metadataIndex of the topics that the target was made with
 /// @param requests that set offsets, the last of them, oldest first: none is done again
 /// @param classicMembers of a classic group: how many were in this generation; 0 if that is not known
+/// @param sessionMillisMax of a classic group: the longest session timeout of its members; 0 if not known
 /// @param replacedMembers of a classic group: the last static members whose place another process took, oldest first
 public record GroupMeta(
         int epoch,
@@ -22,17 +23,19 @@ public record GroupMeta(
         long metadataIndex,
         List<UUID> requests,
         int classicMembers,
+        int sessionMillisMax,
         List<MemberId> replacedMembers) {
     public GroupMeta {
         Invariant.check(epoch >= 0, "negative group epoch %s", epoch);
         Invariant.check(classicMembers >= 0, "%s members", classicMembers);
+        Invariant.check(sessionMillisMax >= 0, "negative session timeout %s", sessionMillisMax);
         requests = List.copyOf(requests);
         replacedMembers = List.copyOf(replacedMembers);
     }
 
     GroupMeta(
             int epoch, OptionalLong emptySinceMillis, AssignorKind assignor, long metadataIndex, List<UUID> requests) {
-        this(epoch, emptySinceMillis, assignor, metadataIndex, requests, 0, List.of());
+        this(epoch, emptySinceMillis, assignor, metadataIndex, requests, 0, 0, List.of());
     }
 
     static final GroupMeta NEW = new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of());
@@ -41,22 +44,38 @@ public record GroupMeta(
         var all = new ArrayList<>(requests);
         all.add(request);
         var last = all.subList(Math.max(0, all.size() - GroupConfig.REQUESTS_REMEMBERED_MAX), all.size());
-        return new GroupMeta(epoch, emptySinceMillis, assignor, metadataIndex, last, classicMembers, replacedMembers);
+        return new GroupMeta(
+                epoch,
+                emptySinceMillis,
+                assignor,
+                metadataIndex,
+                last,
+                classicMembers,
+                sessionMillisMax,
+                replacedMembers);
     }
 
     GroupMeta withReplaced(MemberId member) {
         var all = new ArrayList<>(replacedMembers);
         all.add(member);
         var last = all.subList(Math.max(0, all.size() - GroupConfig.REPLACED_REMEMBERED_MAX), all.size());
-        return new GroupMeta(epoch, emptySinceMillis, assignor, metadataIndex, requests, classicMembers, last);
+        return new GroupMeta(
+                epoch, emptySinceMillis, assignor, metadataIndex, requests, classicMembers, sessionMillisMax, last);
+    }
+
+    GroupMeta withSessionMillisMax(int millis) {
+        return new GroupMeta(
+                epoch, emptySinceMillis, assignor, metadataIndex, requests, classicMembers, millis, replacedMembers);
     }
 
     /// A classic group has begun a generation.
     ///
     /// @param emptySince empty: with members
-    GroupMeta inGeneration(int generation, OptionalLong emptySince, int members) {
+    /// @param sessionMillis the longest session timeout of the members
+    GroupMeta inGeneration(int generation, OptionalLong emptySince, int members, int sessionMillis) {
         List<MemberId> replaced = members == 0 ? List.of() : replacedMembers;
-        return new GroupMeta(generation, emptySince, assignor, metadataIndex, requests, members, replaced);
+        return new GroupMeta(
+                generation, emptySince, assignor, metadataIndex, requests, members, sessionMillis, replaced);
     }
 
     /// Whether the group had members when this was written. Those of a classic group have no records.

@@ -6,9 +6,9 @@ import java.util.TreeSet;
 /// How long a classic group waits for members to join before its next generation begins: until all have, but for no
 /// longer than the slowest of them may take.
 ///
-/// After a change of coordinators it waits for the former members first. Some notice the change late: after half a
-/// minute if the machine of the last coordinator is gone. Until all are back they need not join, and go on reading.
-/// Whoever has not come within a session is gone.
+/// After a change of coordinators it waits for the former members first. Some notice the change late, above all
+/// if the machine of the last coordinator is gone. Until all are back they need not join, and go on reading. A
+/// member that has not come within the longest of their session timeouts is gone.
 final class JoinPhase {
     private final GroupConfig config;
     private final ClassicMembers members;
@@ -38,11 +38,12 @@ final class JoinPhase {
     /// Members come again that the last coordinator had. Who they are, this one does not know.
     ///
     /// @param formerCount how many there were; 0 if that is not known
-    void beginReturn(int formerCount, Now now) {
+    /// @param sessionMillis the longest of their session timeouts
+    void beginReturn(int formerCount, int sessionMillis, Now now) {
         begin(true, now);
         isReturning = true;
         formerMembers = formerCount;
-        returnEndMillis = sinceMillis + GroupConfig.SESSION_MILLIS_DEFAULT;
+        returnEndMillis = sinceMillis + sessionMillis;
     }
 
     /// A former member has come, or will not come any more.

@@ -136,7 +136,7 @@ class ClassicOffsetsTest {
         assertEquals(DONE, bench.commit(Optional.of(ref("a", 1)), 0, 5).results(), "what it has read meanwhile");
         assertEquals(RefusalReason.UNKNOWN_MEMBER, bench.beat("x", 0).refused(), "of an earlier generation");
         var d = bench.join("d", reads("orders"));
-        bench.machine.pass(30_000);
+        bench.machine.pass(ClassicBench.SESSION_MILLIS - 1);
         bench.beat("a", 1).done();
         bench.beat("b", 1).done();
         assertEquals(RefusalReason.REBALANCING, bench.beat("c", 1).refused(), "all are back");
@@ -152,9 +152,9 @@ class ClassicOffsetsTest {
     void whoeverDoesNotComeAgainIsWaitedForAsLongAsASession() {
         bench.stable("a", "b", "c");
         bench.machine.failOver();
-        bench.machine.pass(10_000);
+        bench.machine.pass(2_000);
         var a = bench.joinAgain("a", reads("orders"));
-        bench.pass(GroupConfig.SESSION_MILLIS_DEFAULT - 10_001, 1, "b");
+        bench.pass(ClassicBench.SESSION_MILLIS - 2_001, 1, "b");
         bench.beat("b", 1).done();
         bench.machine.pass(1);
         assertEquals(RefusalReason.REBALANCING, bench.beat("b", 1).refused());
@@ -199,7 +199,7 @@ class ClassicOffsetsTest {
                 RefusalReason.COORDINATOR_LOADING,
                 bench.commit(Optional.empty(), 0, 1).refused());
         assertEquals(DONE, bench.leave("a").results());
-        bench.machine.pass(GroupConfig.SESSION_MILLIS_DEFAULT);
+        bench.machine.pass(ClassicBench.SESSION_MILLIS);
         assertTrue(bench.machine.describe().meta().emptySinceMillis().isPresent());
         bench.machine.failOver();
         assertEquals(State.EMPTY, bench.state());

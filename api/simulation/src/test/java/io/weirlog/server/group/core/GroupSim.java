@@ -23,9 +23,8 @@ final class GroupSim {
     static final int RPC_TIMEOUT_MILLIS = 1_500;
     private static final int RESEND_MILLIS = 150;
     private static final int MESSAGE_LATE_MILLIS_MAX = 6_000;
-    /// A new coordinator of a classic group may have heard of members that are gone, and has not learnt their session
-    /// timeout.
-    private static final int CLASSIC_REST_MILLIS = GroupConfig.SESSION_MILLIS_DEFAULT;
+    /// Classic groups come to rest so much later: a member waits long before it repeats a lost Join or Sync.
+    private static final int CLASSIC_REST_MILLIS = 45_000;
 
     private static final int QUIET_MILLIS = 15_000;
 

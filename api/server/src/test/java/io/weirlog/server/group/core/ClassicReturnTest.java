@@ -1,0 +1,187 @@
+package io.weirlog.server.group.core;
+
+import static io.weirlog.server.group.core.ClassicBench.SESSION_MILLIS;
+import static io.weirlog.server.group.core.ClassicBench.named;
+import static io.weirlog.server.group.core.ClassicBench.reads;
+import static io.weirlog.server.group.core.GroupBench.GROUP;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.server.group.core.ClassicReply.State;
+import org.junit.jupiter.api.Test;
+
+/// How long a new coordinator waits for the former members of a classic group.
+class ClassicReturnTest {
+    private static final int LONG_MILLIS = 120_000;
+    private static final ClassicTerms SHORT = reads("orders");
+    private static final ClassicTerms LONG = lasting(LONG_MILLIS, SHORT);
+
+    private final ClassicBench bench = new ClassicBench(GroupConfig.DEFAULT);
+
+    private static ClassicTerms lasting(int sessionMillis, ClassicTerms terms) {
+        return new ClassicTerms(
+                terms.instance(),
+                terms.clientId(),
+                terms.clientHost(),
+                sessionMillis,
+                terms.rebalanceMillis(),
+                terms.protocolType(),
+                terms.protocols(),
+                terms.topics());
+    }
+
+    /// The coordinator changes, and no member comes back.
+    private void assertNextCoordinatorWaits(int millis) {
+        bench.machine.failOver();
+        bench.machine.pass(millis - 1);
+        assertEquals(State.PREPARING_REBALANCE, bench.state());
+        bench.machine.pass(1);
+        assertEquals(State.EMPTY, bench.state());
+    }
+
+    private void storeSessionMillis(int millis) {
+        var meta = bench.machine.describe().meta().withSessionMillisMax(millis);
+        bench.machine.log.add(new GroupRecord.GroupChanged(GROUP, meta));
+    }
+
+    /// KafkaJS does that.
+    @Test
+    void aMemberThatComesBackAsANewOneWaitsForItsFormerSession() {
+        bench.stable("a");
+        bench.machine.failOver();
+        var next = bench.join("a2", SHORT);
+        bench.machine.pass(SESSION_MILLIS - 1);
+        assertTrue(next.waits());
+        bench.machine.pass(1);
+        assertEquals(2, next.joined().generation());
+    }
+
+    @Test
+    void theLongestSessionCounts() {
+        bench.stable(name -> name.equals("b") ? LONG : SHORT, "a", "b", "c");
+        assertNextCoordinatorWaits(LONG_MILLIS);
+    }
+
+    @Test
+    void aMemberThatIsBackMayBeSilentForTheLongestSession() {
+        bench.stable(_ -> LONG, "a");
+        bench.machine.failOver();
+        bench.beat("a", 1);
+        bench.machine.pass(LONG_MILLIS - 1);
+        assertEquals(State.PREPARING_REBALANCE, bench.state());
+        bench.machine.pass(1);
+        assertEquals(State.EMPTY, bench.state());
+    }
+
+    @Test
+    void aRecordWithoutASessionMeansTheDefault() {
+        bench.stable("a");
+        storeSessionMillis(0);
+        assertNextCoordinatorWaits(45_000);
+    }
+
+    @Test
+    void aShortSessionDoesNotStandForUnknownOnes() {
+        bench.stable("a", "b");
+        storeSessionMillis(0);
+        bench.machine.failOver();
+        bench.joinAgain("a", SHORT);
+        assertNextCoordinatorWaits(45_000);
+    }
+
+    @Test
+    void aMemberThatIsBackTellsALongerSessionThanIsStored() {
+        bench.stable(_ -> LONG, "a", "b");
+        storeSessionMillis(0);
+        bench.machine.failOver();
+        bench.joinAgain("a", LONG);
+        assertNextCoordinatorWaits(LONG_MILLIS);
+    }
+
+    @Test
+    void theLimitOfSessionsBoundsTheWait() {
+        bench.stable("a");
+        storeSessionMillis(Integer.MAX_VALUE);
+        assertNextCoordinatorWaits(GroupConfig.DEFAULT.sessionMillisMax());
+    }
+
+    /// It owns nothing before that.
+    @Test
+    void aNewcomerDoesNotCountBeforeItsGeneration() {
+        bench.stable("a");
+        assertTrue(bench.join("b", LONG).waits());
+        assertNextCoordinatorWaits(SESSION_MILLIS);
+    }
+
+    @Test
+    void aNewcomerCountsWithItsGeneration() {
+        bench.stable("a");
+        bench.join("b", LONG);
+        assertEquals(2, bench.joinAgain("a", SHORT).joined().generation());
+        assertNextCoordinatorWaits(LONG_MILLIS);
+    }
+
+    @Test
+    void aSessionThatGrowsWithinAGenerationCounts() {
+        bench.stable("a", "b");
+        assertEquals(1, bench.joinAgain("b", LONG).joined().generation());
+        assertNextCoordinatorWaits(LONG_MILLIS);
+    }
+
+    @Test
+    void theSecondNewCoordinatorWaitsAsLongAsTheFirst() {
+        bench.stable(name -> name.equals("b") ? LONG : SHORT, "a", "b");
+        bench.machine.failOver();
+        bench.beat("a", 1).done();
+        bench.joinAgain("a", SHORT);
+        bench.machine.pass(LONG_MILLIS / 2);
+        assertNextCoordinatorWaits(LONG_MILLIS);
+    }
+
+    @Test
+    void theNextProcessOfAStaticMemberMayHaveALongerSession() {
+        bench.stable(name -> named(name, "orders"), "a", "b");
+        var next = bench.join("b2", lasting(LONG_MILLIS, named("b", "orders")));
+        assertEquals(1, next.joined().generation());
+        assertNextCoordinatorWaits(LONG_MILLIS);
+    }
+
+    @Test
+    void theNextProcessOfAStaticMemberMayHaveAShorterSession() {
+        bench.stable(name -> lasting(LONG_MILLIS, named(name, "orders")), "a");
+        assertEquals(1, bench.join("a2", named("a", "orders")).joined().generation());
+        assertNextCoordinatorWaits(SESSION_MILLIS);
+    }
+
+    /// The new coordinator does not know the instance ids of the former members.
+    @Test
+    void aStaticMemberThatRestartsDuringTheChangeWaitsLikeANewOne() {
+        var terms = lasting(LONG_MILLIS, named("a", "orders"));
+        bench.stable(_ -> terms, "a");
+        bench.machine.failOver();
+        var next = bench.join("a2", terms);
+        bench.machine.pass(LONG_MILLIS - 1);
+        assertTrue(next.waits());
+        bench.machine.pass(1);
+        assertEquals(2, next.joined().generation());
+    }
+
+    @Test
+    void aMemberThatHasLeftCountsNoMoreInTheNextGeneration() {
+        bench.stable(name -> name.equals("b") ? LONG : SHORT, "a", "b");
+        bench.leave("b");
+        assertEquals(2, bench.joinAgain("a", SHORT).joined().generation());
+        assertNextCoordinatorWaits(SESSION_MILLIS);
+    }
+
+    @Test
+    void anEmptyGroupWaitsForNobodyAndForgetsTheSession() {
+        bench.stable(_ -> LONG, "a");
+        bench.leave("a");
+        bench.machine.failOver();
+        assertEquals(State.EMPTY, bench.state());
+        assertEquals(0, bench.machine.describe().meta().sessionMillisMax());
+        bench.stable("b");
+        assertNextCoordinatorWaits(SESSION_MILLIS);
+    }
+}
