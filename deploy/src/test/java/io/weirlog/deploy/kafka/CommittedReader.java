@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /// Reads all of a topic with Kafka's consumer, and only what is committed. For one thread.
 final class CommittedReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
-    /// A group waits for a session timeout for a member that died while its coordinator changed.
+    /// A group waits for up to 45 s for a member that died while its coordinator changed.
     private static final Duration PATIENCE = Duration.ofSeconds(150);
 
     private final List<TopicPartition> partitions;

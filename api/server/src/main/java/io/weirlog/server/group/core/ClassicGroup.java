@@ -70,19 +70,14 @@ final class ClassicGroup {
     /// The longest session timeout in the stored generation. Records of older versions have none.
     private int storedSessionMillis() {
         var stored = meta().sessionMillisMax();
-        return Math.min(stored == 0 ? GroupConfig.SESSION_MILLIS_DEFAULT : stored, config.sessionMillisMax());
+        return stored == 0 ? GroupConfig.SESSION_MILLIS_DEFAULT : stored;
     }
 
-    /// A member or its successor has named a session timeout within a generation. The next coordinator must
-    /// wait that long (G4). During a rebalance the stored timeout only rises: some members of the generation
-    /// may be missing here.
+    /// A member or its successor has named a session timeout. The next coordinator needs the longest (G4).
+    /// Within a generation the stored timeout only rises, so repeated joins write nothing.
     void storeSession(ClassicTerms terms, Changes changes) {
-        var stored = storedSessionMillis();
-        var longest = state == State.PREPARING_REBALANCE
-                ? Math.max(stored, terms.sessionMillis())
-                : members.sessionMillisMax();
-        if (meta().hasMembers() && longest != stored) {
-            changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(longest)));
+        if (meta().hasMembers() && terms.sessionMillis() > storedSessionMillis()) {
+            changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(terms.sessionMillis())));
             changes.endPart();
         }
     }

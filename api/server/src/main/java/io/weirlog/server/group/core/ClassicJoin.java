@@ -69,7 +69,6 @@ final class ClassicJoin {
                 return Optional.of(ClassicRefusals.full(group.id()));
             }
             group.returned(id, changes.now());
-            group.storeSession(join.terms(), changes);
         }
         return enter();
     }

@@ -63,6 +63,10 @@ public record GroupConfig(
     /// forgets it if its user changes the subscription at that moment.
     static final int CONFIRM_MILLIS_MAX = 5_000;
 
+    /// The longest time that a new coordinator waits for former members of a classic group. It does not know
+    /// their instance ids, so the next process of a static member waits too, and its session may last minutes.
+    static final int RETURN_MILLIS_MAX = 45_000;
+
     /// Work that no client waits for stops after so many records, and goes on with the next tick.
     static final int RECORDS_PER_TICK = 1_000;
 

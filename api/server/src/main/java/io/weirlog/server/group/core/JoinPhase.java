@@ -8,7 +8,8 @@ import java.util.TreeSet;
 ///
 /// After a change of coordinators it waits for the former members first. Some notice the change late, above all
 /// if the machine of the last coordinator is gone. Until all are back they need not join, and go on reading. A
-/// member that has not come within the longest of their session timeouts is gone.
+/// member is gone if it has not come within the longest of their session timeouts, at most
+/// [GroupConfig#RETURN_MILLIS_MAX].
 final class JoinPhase {
     private final GroupConfig config;
     private final ClassicMembers members;
@@ -43,7 +44,7 @@ final class JoinPhase {
         begin(true, now);
         isReturning = true;
         formerMembers = formerCount;
-        returnEndMillis = sinceMillis + sessionMillis;
+        returnEndMillis = sinceMillis + Math.min(sessionMillis, GroupConfig.RETURN_MILLIS_MAX);
     }
 
     /// A former member has come, or will not come any more.

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.group.core.ClassicReply.State;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// How long a new coordinator waits for the former members of a classic group.
 class ClassicReturnTest {
-    private static final int LONG_MILLIS = 120_000;
+    private static final int LONG_MILLIS = 30_000;
+    private static final int VERY_LONG_MILLIS = 300_000;
     private static final ClassicTerms SHORT = reads("orders");
     private static final ClassicTerms LONG = lasting(LONG_MILLIS, SHORT);
 
@@ -64,10 +66,10 @@ class ClassicReturnTest {
 
     @Test
     void aMemberThatIsBackMayBeSilentForTheLongestSession() {
-        bench.stable(_ -> LONG, "a");
+        bench.stable(_ -> lasting(VERY_LONG_MILLIS, SHORT), "a");
         bench.machine.failOver();
         bench.beat("a", 1);
-        bench.machine.pass(LONG_MILLIS - 1);
+        bench.machine.pass(VERY_LONG_MILLIS - 1);
         assertEquals(State.PREPARING_REBALANCE, bench.state());
         bench.machine.pass(1);
         assertEquals(State.EMPTY, bench.state());
@@ -85,24 +87,15 @@ class ClassicReturnTest {
         bench.stable("a", "b");
         storeSessionMillis(0);
         bench.machine.failOver();
+        bench.beat("a", 1).done();
         bench.joinAgain("a", SHORT);
         assertNextCoordinatorWaits(45_000);
     }
 
     @Test
-    void aMemberThatIsBackTellsALongerSessionThanIsStored() {
-        bench.stable(_ -> LONG, "a", "b");
-        storeSessionMillis(0);
-        bench.machine.failOver();
-        bench.joinAgain("a", LONG);
-        assertNextCoordinatorWaits(LONG_MILLIS);
-    }
-
-    @Test
-    void theLimitOfSessionsBoundsTheWait() {
-        bench.stable("a");
-        storeSessionMillis(Integer.MAX_VALUE);
-        assertNextCoordinatorWaits(GroupConfig.DEFAULT.sessionMillisMax());
+    void theWaitIsAtMost45Seconds() {
+        bench.stable(_ -> lasting(VERY_LONG_MILLIS, SHORT), "a");
+        assertNextCoordinatorWaits(45_000);
     }
 
     /// It owns nothing before that.
@@ -129,6 +122,17 @@ class ClassicReturnTest {
     }
 
     @Test
+    void repeatedJoinsWriteNothing() {
+        bench.stable("a", "b");
+        bench.joinAgain("b", LONG);
+        var records = bench.machine.log.size();
+        for (var terms : List.of(LONG, SHORT, LONG)) {
+            assertEquals(1, bench.joinAgain("b", terms).joined().generation());
+        }
+        assertEquals(records, bench.machine.log.size());
+    }
+
+    @Test
     void theSecondNewCoordinatorWaitsAsLongAsTheFirst() {
         bench.stable(name -> name.equals("b") ? LONG : SHORT, "a", "b");
         bench.machine.failOver();
@@ -147,20 +151,20 @@ class ClassicReturnTest {
     }
 
     @Test
-    void theNextProcessOfAStaticMemberMayHaveAShorterSession() {
+    void aShorterSessionDoesNotCountBeforeTheNextGeneration() {
         bench.stable(name -> lasting(LONG_MILLIS, named(name, "orders")), "a");
         assertEquals(1, bench.join("a2", named("a", "orders")).joined().generation());
-        assertNextCoordinatorWaits(SESSION_MILLIS);
+        assertNextCoordinatorWaits(LONG_MILLIS);
     }
 
     /// The new coordinator does not know the instance ids of the former members.
     @Test
-    void aStaticMemberThatRestartsDuringTheChangeWaitsLikeANewOne() {
-        var terms = lasting(LONG_MILLIS, named("a", "orders"));
+    void aStaticMemberThatRestartsDuringTheChangeWaitsAtMost45Seconds() {
+        var terms = lasting(VERY_LONG_MILLIS, named("a", "orders"));
         bench.stable(_ -> terms, "a");
         bench.machine.failOver();
         var next = bench.join("a2", terms);
-        bench.machine.pass(LONG_MILLIS - 1);
+        bench.machine.pass(45_000 - 1);
         assertTrue(next.waits());
         bench.machine.pass(1);
         assertEquals(2, next.joined().generation());
