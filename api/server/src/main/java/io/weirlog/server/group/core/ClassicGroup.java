@@ -59,12 +59,27 @@ final class ClassicGroup {
     void awaitReturn(Now now) {
         generation = meta().epoch();
         state = State.PREPARING_REBALANCE;
-        joinPhase.beginReturn(meta().classicMembers(), now);
+        joinPhase.beginReturn(meta().classicMembers(), storedSessionMillis(), now);
         rebalanceReason = "its coordinator has changed";
     }
 
     private GroupMeta meta() {
         return store.group(id).map(Group::meta).orElse(GroupMeta.NEW);
+    }
+
+    /// The longest session timeout in the stored generation. Records of older versions have none.
+    private int storedSessionMillis() {
+        var stored = meta().sessionMillisMax();
+        return stored == 0 ? GroupConfig.SESSION_MILLIS_DEFAULT : stored;
+    }
+
+    /// A member or its successor has named a session timeout. The next coordinator needs the longest (G4).
+    /// Within a generation the stored timeout only rises, so repeated joins write nothing.
+    void storeSession(ClassicTerms terms, Changes changes) {
+        if (meta().hasMembers() && terms.sessionMillis() > storedSessionMillis()) {
+            changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(terms.sessionMillis())));
+            changes.endPart();
+        }
     }
 
     GroupId id() {
@@ -150,6 +165,7 @@ final class ClassicGroup {
             changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id())));
             changes.endPart();
         }
+        storeSession(next.terms(), changes);
     }
 
     /// Refuses a static member whose place another process has taken, under this coordinator or an earlier one. It
@@ -188,7 +204,11 @@ final class ClassicGroup {
                 && ref.instance().flatMap(members::named).isEmpty()
                 && !members.isFull()) {
             members.add(ClassicMember.returning(
-                    ref.member(), ref.instance(), config.rebalanceMillisMax(), now.monotonicMillis()));
+                    ref.member(),
+                    ref.instance(),
+                    storedSessionMillis(),
+                    config.rebalanceMillisMax(),
+                    now.monotonicMillis()));
             returned(ref.member(), now);
         }
         var refused = members.stranger(ref.member(), ref.instance())
@@ -336,7 +356,8 @@ final class ClassicGroup {
             return; // All went before there was a generation.
         }
         generation = rules.nextGroupEpoch(meta.epoch(), generation);
-        changes.put(new GroupRecord.GroupChanged(id, meta.inGeneration(generation, emptySince, members.size())));
+        var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax());
+        changes.put(new GroupRecord.GroupChanged(id, next));
         changes.endPart();
     }
 

@@ -89,6 +89,7 @@ final class ClassicJoin {
         }
         var saysTheSame = member.terms().protocols().equals(join.terms().protocols());
         member.says(join.terms());
+        group.storeSession(join.terms(), changes);
         // A leader that has assigned joins again when topics have changed, of which its metadata say nothing.
         var goesOn = saysTheSame
                 && switch (group.state()) {
