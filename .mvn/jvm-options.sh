@@ -11,7 +11,17 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
     case ${1:-} in
     # The JVM chooses heap and collector by what the machine or container has. With less inlining its compiler ends
     # much sooner, and the code is about as fast: on two processors it takes a third of them for minutes.
-    server | dev | quickstart) options='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000' ;;
+    server | dev | quickstart)
+        options='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000'
+        options="$options -Dio.netty.leakDetection.level=disabled"
+        # A node's threads run briefly, so they often miss the processor's table of pages. Where the system gives
+        # no huge pages on request, the JVM would warn.
+        weirlog_pages=
+        { read -r weirlog_pages </sys/kernel/mm/transparent_hugepage/enabled; } 2>/dev/null || true
+        case $weirlog_pages in
+        *'[madvise]'*) options="$options -XX:+UseTransparentHugePages" ;;
+        esac
+        ;;
     produce | consume) options='-XX:+UseSerialGC -Xmx512m' ;;
     *) options='-XX:+UseSerialGC -Xmx128m -XX:TieredStopAtLevel=1' ;;
     esac
