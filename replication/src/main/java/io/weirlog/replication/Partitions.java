@@ -42,13 +42,15 @@ import org.slf4j.LoggerFactory;
 
 /// All partitions that this broker hosts: the way in for appends, reads and metadata.
 public final class Partitions implements AutoCloseable {
+    /// What one partition sends to a follower in one message, unless a single batch is larger.
+    public static final int STREAM_SHARE_BYTES = 256 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
 
     private static final long LINK_TICK_MILLIS = 100;
     private static final long TICK_MILLIS = 500;
     private static final long ALLOWANCE_MILLIS = 50;
     private static final long STREAM_WINDOW_BYTES = 4 << 20;
-    private static final int STREAM_SHARE_BYTES = 256 << 10;
 
     private final PartitionsConfig config;
     private final HostServices services;

@@ -52,7 +52,8 @@ final class BrokerStorage implements AutoCloseable {
                     id -> metadata.feed().image().broker(id),
                     broker -> Optional.ofNullable(broker.endpoints().get(Broker.INTERNAL_LISTENER)),
                     streamThreads,
-                    config.limits().maxRequestBytes() + NodeBroker.ENVELOPE_BYTES,
+                    Math.max(config.limits().maxRequestBytes(), Partitions.STREAM_SHARE_BYTES)
+                            + NodeBroker.ENVELOPE_BYTES,
                     buffers));
             partitions = parts.opened(new Partitions(
                     config.nodeId(),
