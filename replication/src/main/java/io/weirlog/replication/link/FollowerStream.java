@@ -30,9 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class FollowerStream {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerStream.class);
 
-    /// What a follower gets as it is appended comes in small pieces as a rule.
-    private static final int FRESH_BYTES_MAX = 64 << 10;
-
     /// While so much waits, offers bring no copies: those that wait take 8 MiB at most, and as much again those that
     /// are being sent.
     static final int WAITING_WITH_COPIES_MAX = (8 << 20) / FreshBatches.BYTES_MAX;
@@ -55,10 +52,10 @@ public final class FollowerStream {
     private volatile boolean closing;
 
     private volatile boolean ended;
-    /// What it reads may have left the page cache.
+    /// What it reads may have left the page cache. Once all was sent, only what has just been written is to come.
     private volatile boolean catchesUp;
-    /// That were read at once during this run of the outbox.
-    private int largestBytes;
+    /// During this run of the outbox.
+    private boolean hasRead;
 
     /// Whether the outbox has not run since [#watch]: with each run goes all that waits.
     private volatile boolean quiet;
@@ -293,9 +290,9 @@ public final class FollowerStream {
                 }
             }
             flush();
-            if (flow.hasQueue() || largestBytes > 0) {
-                catchesUp = flow.hasQueue() || largestBytes > FRESH_BYTES_MAX;
-                largestBytes = 0;
+            if (flow.hasQueue() || hasRead) {
+                catchesUp = flow.hasQueue();
+                hasRead = false;
             }
             awaitsAllowance = flow.awaitsAllowance();
             underWayBytes = flow.underWayBytes();
@@ -360,7 +357,7 @@ public final class FollowerStream {
         }
         var slice = found.get().slice();
         var bytes = slice.length();
-        largestBytes = Math.max(largestBytes, bytes);
+        hasRead = true;
         var next = slice.nextOffset();
         batch.add(new ToFollower.Log(
                 send.partition(), send.session(), slice, found.get().progress()));

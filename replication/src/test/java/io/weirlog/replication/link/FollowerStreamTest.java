@@ -91,8 +91,12 @@ class FollowerStreamTest {
     }
 
     private static void append(PartitionLog log) throws IOException {
+        append(log, 10);
+    }
+
+    private static void append(PartitionLog log, int valueBytes) throws IOException {
         var batch = new RecordBatchBuilder(Compression.NONE, 128);
-        batch.append(0, null, new byte[10], List.of());
+        batch.append(0, null, new byte[valueBytes], List.of());
         log.append(List.of(batch.build()), EPOCH, 0);
     }
 
@@ -161,6 +165,25 @@ class FollowerStreamTest {
             used.clear();
             stream.received(new ToLeader.Credit(closeSent()));
             assertEquals(List.of("quick"), used);
+        }
+    }
+
+    /// It has just been written, so it is in the page cache.
+    @Test
+    void aStreamThatKeepsUpReadsALargeBatchInPlace(@TempDir Path folder) throws Exception {
+        var reading = new ArrayDeque<Runnable>();
+        try (var log = open(folder)) {
+            var stream = stream(log, 1 << 20, Runnable::run, reading::add);
+            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
+            reading.remove().run();
+            closeSent();
+            for (var i = 0; i < 2; i++) {
+                append(log, 200_000);
+                stream.offer(PARTITION, log.logEndOffset(), Optional.empty());
+                assertEquals(1, sent.size());
+                closeSent();
+            }
+            assertEquals(0, reading.size());
         }
     }
 

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.weirlog.replication.Handover;
 import java.io.IOException;
@@ -95,7 +96,8 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, UNTAKEN_MILLIS_MAX);
         var decoder = new FrameDecoder(() -> 1 + this.frameBytesMax);
         channel.config().setRecvByteBufAllocator(decoder.memory(channel.config().getRecvByteBufAllocator()));
-        channel.pipeline().addLast(new Turns()).addLast(decoder).addLast(this);
+        // The answers to frames that came together go together: each write wakes the other broker.
+        channel.pipeline().addLast(new FlushConsolidationHandler(), new Turns(), decoder, this);
     }
 
     /// @param newFrameBytesMax the largest frame that the other broker may send from now on

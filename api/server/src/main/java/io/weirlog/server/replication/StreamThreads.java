@@ -124,6 +124,7 @@ public final class StreamThreads implements AutoCloseable {
             given = true;
             pipeline.remove(this);
             read.forEach(pipeline::fireChannelRead);
+            pipeline.fireChannelReadComplete();
         }
 
         @Override
