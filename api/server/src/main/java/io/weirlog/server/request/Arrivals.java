@@ -2,9 +2,12 @@ package io.weirlog.server.request;
 
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.weirlog.server.config.NodeConfig;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 
 /// Bounds what the network holds of requests before a service has them: the memory, over the whole port and for
 /// each address, and the time that one request may take to arrive.
@@ -23,6 +26,10 @@ public final class Arrivals extends ServerStreamTracer.Factory {
 
     private static final ServerStreamTracer UNWATCHED = new ServerStreamTracer() {};
 
+    /// Each may hold one such frame that is not counted: 16 MiB together.
+    private static final int CONNECTIONS_WITH_LARGE_FRAMES_MAX = 64;
+
+    private final Semaphore largeFrames = new Semaphore(CONNECTIONS_WITH_LARGE_FRAMES_MAX);
     private final RequestMemory memory;
     private final Duration requestTimeMax;
 
@@ -45,6 +52,20 @@ public final class Arrivals extends ServerStreamTracer.Factory {
                 .decoder()
                 .frameListener(new ArrivingRequests(
                         connection, connection.decoder().frameListener(), port, memory, requestTimeMax));
+    }
+
+    /// Lets the client send large frames once it writes fast. To be called before a connection without TLS is
+    /// read from.
+    public void offerLargeFrames(ChannelPipeline pipeline, Http2ConnectionHandler connection) {
+        Runnable announce = () -> {
+            var context = pipeline.context(connection);
+            if (context != null) {
+                var settings = new Http2Settings().maxFrameSize(LargeFrames.BYTES_MAX);
+                var _ = connection.encoder().writeSettings(context, settings, context.newPromise());
+                context.flush();
+            }
+        };
+        pipeline.addFirst(new LargeFrames(largeFrames, announce, System::nanoTime));
     }
 
     /// What is taken now.

@@ -3,6 +3,7 @@ package io.weirlog.server.request;
 import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerServiceGrpc;
 
@@ -29,6 +30,9 @@ final class ArrivingRequest extends ServerStreamTracer {
     private final long openedNanos;
     private long arriving;
     private long frames;
+    /// The largest of the call's large frames: a few bytes at the end of one keep all of its memory.
+    private int largeFrameBytes;
+
     private long complete;
     /// There while a message is arriving.
     private long messageNanos;
@@ -65,7 +69,7 @@ final class ArrivingRequest extends ServerStreamTracer {
     }
 
     long heldBytes() {
-        return ended ? 0 : arriving + complete + frames * FRAME_BYTES;
+        return ended ? 0 : arriving + complete + frames * FRAME_BYTES + (arriving > 0 ? largeFrameBytes : 0);
     }
 
     int streamId() {
@@ -80,6 +84,9 @@ final class ArrivingRequest extends ServerStreamTracer {
     void arrived(int bytes) {
         arriving += bytes;
         frames++;
+        if (bytes > Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE) {
+            largeFrameBytes = Math.max(largeFrameBytes, bytes);
+        }
     }
 
     /// The client sends nothing more.

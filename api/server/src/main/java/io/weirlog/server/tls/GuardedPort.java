@@ -26,8 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 /// How connections to one port begin: gRPC's own way, but whoever comes with TLS to a plain port, without it to one
 /// that demands it, or with a certificate that is not accepted, is told of in the log. Connections for which the port
-/// has
-/// no room stay for a moment at most.
+/// has no room stay for a moment at most.
 ///
 /// A client without TLS is also answered, in its own language: an HTTP/2 connection that ends at once with a reason
 /// (RFC 9113, GOAWAY with INADEQUATE_SECURITY). Otherwise it would see a connection that breaks, and nothing else.
@@ -88,7 +87,7 @@ final class GuardedPort implements InternalProtocolNegotiator.ProtocolNegotiator
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
         arrivals.watch(handler, port);
-        return new Guard(inner.newHandler(handler));
+        return new Guard(inner.newHandler(handler), handler);
     }
 
     @Override
@@ -106,12 +105,14 @@ final class GuardedPort implements InternalProtocolNegotiator.ProtocolNegotiator
     /// Lets the connection in if there is room, looks at the first byte, then steps aside.
     private final class Guard extends ChannelInboundHandlerAdapter {
         private final ChannelHandler next;
+        private final GrpcHttp2ConnectionHandler connection;
         private final List<Object> missed = new ArrayList<>(1);
         private boolean speaksHttp;
         private boolean refused;
 
-        Guard(ChannelHandler next) {
+        Guard(ChannelHandler next, GrpcHttp2ConnectionHandler connection) {
             this.next = next;
+            this.connection = connection;
         }
 
         @Override
@@ -132,6 +133,9 @@ final class GuardedPort implements InternalProtocolNegotiator.ProtocolNegotiator
         private void begin(ChannelHandlerContext context, Runnable leave) {
             var _ = context.channel().closeFuture().addListener(_ -> leave.run());
             if (streams.isEmpty()) {
+                if (!tls) {
+                    arrivals.offerLargeFrames(context.pipeline(), connection);
+                }
                 speakHttp(context);
             } else {
                 // gRPC would begin to speak at once.

@@ -35,9 +35,11 @@ import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -188,6 +190,41 @@ class ArrivalsTest {
         assertFalse(answer.hasTopic());
         hog.close();
         await("all is given back", () -> memory.bytesInUse() == 0);
+    }
+
+    @Test
+    void theLastBytesOfALargeFrameCountForAllOfIt() throws Exception {
+        var hog = hog(serve(LONG));
+        var produce = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
+        var message = RawHttp2.message(ProduceRequest.newBuilder()
+                .setInitial(ProduceInitial.newBuilder().setClientId("x".repeat(200_000)))
+                .build()
+                .toByteArray());
+        var stream = 1;
+        do {
+            hog.call(stream, produce, false);
+            hog.data(stream, message, true);
+            hog.flush();
+            stream += 2;
+        } while (!announcesLargeFrames(hog));
+        hog.call(stream, produce, false);
+        hog.frame(RawHttp2.DATA, 0, stream, Arrays.copyOf(message, message.length + 1));
+        hog.call(stream + 2, AdminServiceGrpc.getDescribeTopicMethod().getFullMethodName(), false);
+        hog.data(stream + 2, RawHttp2.message(new byte[0]), true);
+        hog.flush();
+        while (hog.read().stream() != stream + 2) {}
+        assertTrue(memory.bytesInUse() > message.length, () -> memory.bytesInUse() + " bytes");
+    }
+
+    /// Reads up to the end of a call, or to that setting.
+    private static boolean announcesLargeFrames(RawHttp2 hog) throws IOException {
+        var setting = ByteBuffer.allocate(6).putShort((short) 5).putInt(LargeFrames.BYTES_MAX);
+        for (var frame = hog.read(); frame.type() != RawHttp2.HEADERS; frame = hog.read()) {
+            if (frame.type() == RawHttp2.SETTINGS && Arrays.equals(setting.array(), frame.payload())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Each frame is kept by itself until the message is whole.
