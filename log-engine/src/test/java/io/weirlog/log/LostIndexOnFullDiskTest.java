@@ -88,7 +88,8 @@ class LostIndexOnFullDiskTest {
         var disk = new FaultyStorage(1);
         disk.createDirectories(DIRECTORY);
         var batch = TestLogs.batch(1, 10);
-        var config = LogConfig.builder().indexIntervalBytes(10 * batch.remaining()).build();
+        var config =
+                LogConfig.builder().indexIntervalBytes(10 * batch.remaining()).build();
         var context = new LogContext(disk, DIRECTORY, TestLogs.IDENTITY, config, DelayedTasks.AT_ONCE);
         try (var indexes = SegmentIndexes.create(context, 0)) {
             disk.faults().limitGrowth(0);

@@ -84,7 +84,8 @@ class ExternalPortTest {
                             "weirlog_kafka_connections_open{listener=\"kafka-external\",node=\"1\"} 2.0"),
                     lines);
 
-            var listed = http.send(clients, HttpResponse.BodyHandlers.ofString()).body();
+            var listed =
+                    http.send(clients, HttpResponse.BodyHandlers.ofString()).body();
             var connections = KAFKA_CLIENT
                     .matcher(listed)
                     .results()
