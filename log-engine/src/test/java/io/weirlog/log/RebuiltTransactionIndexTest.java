@@ -66,7 +66,7 @@ class RebuiltTransactionIndexTest {
         } else if (choice < 38) {
             nowMillis += STEP_MILLIS;
             cleanedEnd = log.logEndOffset().value();
-            var memory = new CompactionMemory((8 + random.nextInt(32)) * OffsetMap.SLOT_BYTES, 0.5, 1, 1);
+            var memory = new CompactionMemory((8L + random.nextInt(32)) * OffsetMap.SLOT_BYTES, 0.5, 1, 1);
             log.compaction().clean(OwnerThread.Step::run, memory, _ -> {}, stable, nowMillis);
         } else if (choice < 39) {
             log.deleteRecordsBefore(new Offset(random.nextLong(stable.value() + 1)));
