@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,16 +47,16 @@ public final class FollowerStream {
     /// Of the offers of this run.
     private final Map<TopicPartition, FreshBatches> fresh = new HashMap<>();
 
+    /// Partitions whose start waits in the outbox: they may begin far back.
+    private final AtomicInteger starting = new AtomicInteger();
+
     private boolean spoke;
     /// Before the end has come about: the follower has another stream by then, whose place nothing may take that
     /// comes late on this one.
     private volatile boolean closing;
 
     private volatile boolean ended;
-    /// What it reads may have left the page cache. Once all was sent, only what has just been written is to come.
-    private volatile boolean catchesUp;
-    /// During this run of the outbox.
-    private boolean hasRead;
+    private volatile boolean hasQueue;
 
     /// Whether the outbox has not run since [#watch]: with each run goes all that waits.
     private volatile boolean quiet;
@@ -125,7 +126,12 @@ public final class FollowerStream {
         this.outbound = outbound;
         this.soon = soon;
         this.flow = new ReplicationStream(limits);
-        this.outbox = new Outbox<>(task -> (catchesUp ? threads.reading() : threads.quick()).execute(task), this::run);
+        this.outbox = new Outbox<>(threads.quick(), threads.reading(), this::catchesUp, this::run);
+    }
+
+    /// What it reads may have left the page cache. Once all was sent, only what has just been written is to come.
+    private boolean catchesUp() {
+        return starting.get() > 0 || hasQueue;
     }
 
     public BrokerId follower() {
@@ -188,7 +194,7 @@ public final class FollowerStream {
     /// @param throttled whether the follower's replica is only being added
     public void startSending(
             TopicPartition partition, StreamSession session, Offset from, Offset end, boolean throttled) {
-        catchesUp = true;
+        starting.incrementAndGet();
         throttle(partition, throttled);
         outbox.put(new Step.Flow(new ReplicationStream.Event.Start(partition, session, from, end)));
     }
@@ -206,7 +212,7 @@ public final class FollowerStream {
     ///
     /// @param fresh what it has just got, if that is at hand; not kept by a stream that is behind
     public void offer(TopicPartition partition, Offset end, Optional<FreshBatches> fresh) {
-        var keepsCopy = fresh.isPresent() && !catchesUp && outbox.size() < WAITING_WITH_COPIES_MAX;
+        var keepsCopy = fresh.isPresent() && !catchesUp() && outbox.size() < WAITING_WITH_COPIES_MAX;
         var offer = new Step.Offer(partition, end, keepsCopy ? fresh : Optional.empty());
         outbox.put(partition, offer, (former, _) -> former instanceof Step.Offer before ? offer.after(before) : offer);
     }
@@ -281,6 +287,10 @@ public final class FollowerStream {
                 switch (step) {
                     case Step.Say(var partition, LeaderMessage.Moved moved) -> moves.put(partition, moved);
                     case Step.Say(var partition, var message) -> say(partition, message);
+                    case Step.Flow(ReplicationStream.Event.Start start) -> {
+                        flow(start);
+                        starting.decrementAndGet();
+                    }
                     case Step.Flow(var event) -> flow(event);
                     case Step.Offer(var partition, var end, var batches) -> {
                         batches.ifPresent(present -> fresh.put(partition, present));
@@ -290,10 +300,7 @@ public final class FollowerStream {
                 }
             }
             flush();
-            if (flow.hasQueue() || hasRead) {
-                catchesUp = flow.hasQueue();
-                hasRead = false;
-            }
+            hasQueue = flow.hasQueue();
             awaitsAllowance = flow.awaitsAllowance();
             underWayBytes = flow.underWayBytes();
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -357,7 +364,6 @@ public final class FollowerStream {
         }
         var slice = found.get().slice();
         var bytes = slice.length();
-        hasRead = true;
         var next = slice.nextOffset();
         batch.add(new ToFollower.Log(
                 send.partition(), send.session(), slice, found.get().progress()));

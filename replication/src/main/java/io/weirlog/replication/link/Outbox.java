@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +23,9 @@ import org.slf4j.LoggerFactory;
 final class Outbox<M> {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-    private final Executor executor;
+    private final Executor quick;
+    private final Executor patient;
+    private final BooleanSupplier mayBlock;
     private final Consumer<List<M>> work;
     /// Held for a few instructions only: the work is done outside of it.
     private final ReentrantLock lock = new ReentrantLock();
@@ -31,9 +35,18 @@ final class Outbox<M> {
     /// Whoever saw last that there will be a run, if it has not begun.
     private @Nullable Thread scheduledBy;
 
-    /// @param work may throw only where it cannot go on: what it was given is lost then
+    /// For work that never blocks.
     Outbox(Executor executor, Consumer<List<M>> work) {
-        this.executor = executor;
+        this(executor, executor, () -> false, work);
+    }
+
+    /// @param patient does the work while it may block, and takes over a run that `quick` has begun
+    /// @param mayBlock must be true before a message is put in whose work may block
+    /// @param work may throw only where it cannot go on: what it was given is lost then
+    Outbox(Executor quick, Executor patient, BooleanSupplier mayBlock, Consumer<List<M>> work) {
+        this.quick = quick;
+        this.patient = patient;
+        this.mayBlock = mayBlock;
         this.work = work;
     }
 
@@ -71,7 +84,7 @@ final class Outbox<M> {
         } finally {
             lock.unlock();
         }
-        executor.execute(this::run);
+        schedule();
     }
 
     private void put(Object key, M message, BinaryOperator<M> merge, boolean now) {
@@ -85,7 +98,15 @@ final class Outbox<M> {
         } finally {
             lock.unlock();
         }
-        executor.execute(this::run);
+        schedule();
+    }
+
+    private void schedule() {
+        if (mayBlock.getAsBoolean()) {
+            patient.execute(() -> run(true));
+        } else {
+            quick.execute(() -> run(false));
+        }
     }
 
     /// A run that has not begun may have to wait for what its thread is at: another thread takes care of it too.
@@ -98,17 +119,34 @@ final class Outbox<M> {
         return false;
     }
 
-    private void run() {
-        if (!begin()) {
-            return;
+    private void run(boolean isPatient) {
+        if (begin()) {
+            drain(take(), isPatient);
         }
-        for (var messages = take(); !messages.isEmpty(); messages = take()) {
+    }
+
+    private void drain(List<M> first, boolean isPatient) {
+        for (var messages = first; !messages.isEmpty(); messages = take()) {
+            if (!isPatient && mayBlock.getAsBoolean() && handOver(messages)) {
+                return;
+            }
             try {
                 work.accept(messages);
             } catch (RuntimeException | OutOfMemoryError e) {
                 // Otherwise whatever is put in from now on would wait for ever.
                 LOG.error("{} messages were not dealt with", messages.size(), e);
             }
+        }
+    }
+
+    /// The run goes on there, so no other begins meanwhile.
+    private boolean handOver(List<M> messages) {
+        try {
+            patient.execute(() -> drain(messages, true));
+            return true;
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the run stays on its thread: all is being closed", e);
+            return false;
         }
     }
 

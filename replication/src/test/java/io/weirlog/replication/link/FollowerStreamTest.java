@@ -187,6 +187,23 @@ class FollowerStreamTest {
         }
     }
 
+    /// The answer that accepts a follower comes first, and has asked for a quick thread already.
+    @Test
+    void aQuickThreadLeavesAPartitionThatStartsToAReadingOne(@TempDir Path folder) throws Exception {
+        var quick = new ArrayDeque<Runnable>();
+        var reading = new ArrayDeque<Runnable>();
+        try (var log = open(folder)) {
+            var stream = stream(log, 1 << 20, quick::add, reading::add);
+            stream.stopSending(PARTITION);
+            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
+            quick.remove().run();
+            assertEquals(0, closeSent());
+            reading.remove().run();
+            assertEquals(1, sent.size());
+            closeSent();
+        }
+    }
+
     @Test
     void onlySoManyCopiesWait(@TempDir Path folder) throws Exception {
         var tasks = new ArrayDeque<Runnable>();
