@@ -97,7 +97,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         var decoder = new FrameDecoder(() -> 1 + this.frameBytesMax);
         channel.config().setRecvByteBufAllocator(decoder.memory(channel.config().getRecvByteBufAllocator()));
         // The answers to frames that came together go together: each write wakes the other broker.
-        channel.pipeline().addLast(new FlushConsolidationHandler(), new Turns(), decoder, this);
+        channel.pipeline().addLast(new Turns(), new FlushConsolidationHandler(), decoder, this);
     }
 
     /// @param newFrameBytesMax the largest frame that the other broker may send from now on
@@ -107,9 +107,16 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
 
     /// Lets the thread that reads do what the messages ask for.
     private static final class Turns extends ChannelInboundHandlerAdapter {
+        /// After a longer turn the answers go at once: each further read may wait for the disk again.
+        private static final long QUICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            var begunNanos = System.nanoTime();
             Handover.within(() -> context.fireChannelRead(message));
+            if (System.nanoTime() - begunNanos > QUICK_NANOS_MAX) {
+                context.flush();
+            }
         }
     }
 
