@@ -2,6 +2,7 @@ package io.weirlog.server.request;
 
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Settings;
@@ -28,6 +29,10 @@ public final class Arrivals extends ServerStreamTracer.Factory {
 
     /// Each may hold one such frame that is not counted: 16 MiB together.
     private static final int CONNECTIONS_WITH_LARGE_FRAMES_MAX = 64;
+
+    /// A frame counts as a whole, however small its requests are. An address needs room for many frames, or requests
+    /// would be refused that fit when they come in small ones.
+    private static final int SHARE_FOR_LARGE_FRAMES_BYTES_MIN = 16 * LargeFrames.BYTES_MAX;
 
     private final Semaphore largeFrames = new Semaphore(CONNECTIONS_WITH_LARGE_FRAMES_MAX);
     private final RequestMemory memory;
@@ -57,6 +62,9 @@ public final class Arrivals extends ServerStreamTracer.Factory {
     /// Lets the client send large frames once it writes fast. To be called before a connection without TLS is
     /// read from.
     public void offerLargeFrames(ChannelPipeline pipeline, Http2ConnectionHandler connection) {
+        if (memory.bytesPerAddressMax() < SHARE_FOR_LARGE_FRAMES_BYTES_MIN) {
+            return;
+        }
         Runnable announce = () -> {
             var context = pipeline.context(connection);
             if (context != null) {
@@ -65,7 +73,7 @@ public final class Arrivals extends ServerStreamTracer.Factory {
                 context.flush();
             }
         };
-        pipeline.addFirst(new LargeFrames(largeFrames, announce, System::nanoTime));
+        pipeline.addFirst(new LargeFrames(largeFrames, PooledByteBufAllocator.DEFAULT, announce, System::nanoTime));
     }
 
     /// What is taken now.

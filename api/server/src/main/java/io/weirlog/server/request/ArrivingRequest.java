@@ -32,6 +32,8 @@ final class ArrivingRequest extends ServerStreamTracer {
     private long frames;
     /// The largest of the call's large frames: a few bytes at the end of one keep all of its memory.
     private int largeFrameBytes;
+    /// Of messages that are complete, and may share a large frame with the one that is arriving.
+    private long sharedBytes;
 
     private long complete;
     /// There while a message is arriving.
@@ -69,7 +71,7 @@ final class ArrivingRequest extends ServerStreamTracer {
     }
 
     long heldBytes() {
-        return ended ? 0 : arriving + complete + frames * FRAME_BYTES + (arriving > 0 ? largeFrameBytes : 0);
+        return ended ? 0 : arriving + complete + frames * FRAME_BYTES + sharedBytes;
     }
 
     int streamId() {
@@ -113,6 +115,7 @@ final class ArrivingRequest extends ServerStreamTracer {
         messageBegun = false;
         change(() -> {
             arriving = Math.max(0, arriving - wireBytes - MESSAGE_HEADER_BYTES);
+            sharedBytes = arriving == 0 ? 0 : Math.min(largeFrameBytes, sharedBytes + wireBytes + MESSAGE_HEADER_BYTES);
             frames = 0;
             complete = method.equals(PRODUCE) || (method.equals(APPEND) && sentAll) ? 0 : wireBytes;
         });

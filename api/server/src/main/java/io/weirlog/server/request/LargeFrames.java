@@ -1,7 +1,7 @@
 package io.weirlog.server.request;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -26,6 +26,7 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
     private static final int LENGTH_BYTES = 3;
 
     private final Semaphore places;
+    private final ByteBufAllocator allocator;
     private final Runnable announce;
     private final LongSupplier nanoTime;
     private boolean allowed;
@@ -42,8 +43,9 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
 
     /// @param places one for each connection that may have large frames
     /// @param announce tells the client that it may send frames of [#BYTES_MAX]
-    LargeFrames(Semaphore places, Runnable announce, LongSupplier nanoTime) {
+    LargeFrames(Semaphore places, ByteBufAllocator allocator, Runnable announce, LongSupplier nanoTime) {
         this.places = places;
+        this.allocator = allocator;
         this.announce = announce;
         this.nanoTime = nanoTime;
         this.countedSinceNanos = nanoTime.getAsLong();
@@ -76,6 +78,10 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
                 }
             }
             allowIfFast(count);
+        } catch (OutOfMemoryError e) {
+            // The rest of this read is lost. gRPC would read on until its GOAWAY is written, across the gap.
+            var _ = context.close();
+            throw e;
         } finally {
             bytes.release();
         }
@@ -113,7 +119,7 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
         }
         var isLarge = allowed && length > Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE && length <= BYTES_MAX;
         if (isLarge && length > bytes.readableBytes()) {
-            payload = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
+            payload = allocator.directBuffer(length, length);
         } else {
             passingBytes = length;
         }

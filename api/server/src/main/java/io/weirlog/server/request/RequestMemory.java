@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// appends are never answered, or whose requests never end, leaves room for the others.
 public final class RequestMemory {
     private final long bytesMax;
+    private final long bytesPerAddressMax;
     /// Absent if one address may hold everything.
     private final Optional<PeerShares> shares;
     private final AtomicLong bytesInUse = new AtomicLong();
@@ -34,6 +35,7 @@ public final class RequestMemory {
     /// @param bytesPerAddressMax what the clients at one address may hold of `bytesMax`
     public RequestMemory(long bytesMax, long bytesPerAddressMax) {
         this.bytesMax = bytesMax;
+        this.bytesPerAddressMax = Math.min(bytesPerAddressMax, bytesMax);
         this.shares =
                 bytesPerAddressMax < bytesMax ? Optional.of(new PeerShares(bytesPerAddressMax)) : Optional.empty();
     }
@@ -68,6 +70,10 @@ public final class RequestMemory {
     public void release(Optional<ClientIdentity> client, long bytes) {
         bytesInUse.addAndGet(-bytes);
         shares.ifPresent(all -> all.giveBack(client, bytes));
+    }
+
+    long bytesPerAddressMax() {
+        return bytesPerAddressMax;
     }
 
     /// What is taken now.

@@ -3,6 +3,7 @@ package io.weirlog.server.request;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +18,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.tls.NodeTls;
@@ -194,12 +198,40 @@ class ArrivalsTest {
 
     @Test
     void theLastBytesOfALargeFrameCountForAllOfIt() throws Exception {
-        var hog = hog(serve(LONG));
-        var produce = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
-        var message = RawHttp2.message(ProduceRequest.newBuilder()
+        var message = largeMessage();
+        var held = heldAfterLargeFrame(Arrays.copyOf(message, message.length + 1));
+        assertTrue(held > message.length, () -> held + " bytes");
+    }
+
+    @Test
+    void aMessageThatArrivesInLargeFramesCountsOnce() throws Exception {
+        var message = largeMessage();
+        var held = heldAfterLargeFrame(Arrays.copyOf(message, message.length - 1));
+        assertTrue(held <= LargeFrames.BYTES_MAX, () -> held + " bytes");
+    }
+
+    /// One frame with several small requests could exceed the share.
+    @Test
+    void aSmallShareOfMemoryKeepsSmallFrames() {
+        var channel = new EmbeddedChannel();
+        var connection = new Http2ConnectionHandlerBuilder()
+                .frameListener(new Http2FrameAdapter())
+                .build();
+        new Arrivals(new RequestMemory(BYTES_MAX, 128 << 10), LONG).offerLargeFrames(channel.pipeline(), connection);
+        assertNull(channel.pipeline().get(LargeFrames.class));
+    }
+
+    private static byte[] largeMessage() {
+        return RawHttp2.message(ProduceRequest.newBuilder()
                 .setInitial(ProduceInitial.newBuilder().setClientId("x".repeat(200_000)))
                 .build()
                 .toByteArray());
+    }
+
+    private long heldAfterLargeFrame(byte[] payload) throws IOException {
+        var hog = hog(serve(LONG));
+        var produce = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
+        var message = largeMessage();
         var stream = 1;
         do {
             hog.call(stream, produce, false);
@@ -208,12 +240,12 @@ class ArrivalsTest {
             stream += 2;
         } while (!announcesLargeFrames(hog));
         hog.call(stream, produce, false);
-        hog.frame(RawHttp2.DATA, 0, stream, Arrays.copyOf(message, message.length + 1));
+        hog.frame(RawHttp2.DATA, 0, stream, payload);
         hog.call(stream + 2, AdminServiceGrpc.getDescribeTopicMethod().getFullMethodName(), false);
         hog.data(stream + 2, RawHttp2.message(new byte[0]), true);
         hog.flush();
         while (hog.read().stream() != stream + 2) {}
-        assertTrue(memory.bytesInUse() > message.length, () -> memory.bytesInUse() + " bytes");
+        return memory.bytesInUse();
     }
 
     /// Reads up to the end of a call, or to that setting.

@@ -2,8 +2,11 @@ package io.weirlog.server.request;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -23,11 +26,36 @@ class LargeFramesTest {
 
     private final Semaphore places = new Semaphore(1);
     private final Random random = new Random(11);
+    private final Memory memory = new Memory();
     private int announced;
     private long nowNanos;
 
+    private static final class Memory extends AbstractByteBufAllocator {
+        final List<ByteBuf> given = new ArrayList<>();
+        boolean full;
+
+        @Override
+        protected ByteBuf newHeapBuffer(int bytes, int bytesMax) {
+            return Unpooled.buffer(bytes, bytesMax);
+        }
+
+        @Override
+        protected ByteBuf newDirectBuffer(int bytes, int bytesMax) {
+            if (full) {
+                throw new OutOfMemoryError("no direct memory");
+            }
+            given.add(newHeapBuffer(bytes, bytesMax));
+            return given.getLast();
+        }
+
+        @Override
+        public boolean isDirectBufferPooled() {
+            return false;
+        }
+    }
+
     private EmbeddedChannel connect() {
-        var channel = new EmbeddedChannel(new LargeFrames(places, () -> announced++, () -> nowNanos));
+        var channel = new EmbeddedChannel(new LargeFrames(places, memory, () -> announced++, () -> nowNanos));
         pass(channel, new byte[24]);
         return channel;
     }
@@ -108,7 +136,21 @@ class LargeFramesTest {
         assertEquals(1, announced);
         first.writeInbound(Unpooled.wrappedBuffer(frame(LargeFrames.BYTES_MAX), 0, SMALL_BYTES));
         first.finishAndReleaseAll();
+        assertEquals(0, memory.given.getLast().refCnt());
         sendMuch(second);
         assertEquals(2, announced);
+    }
+
+    /// The rest of the read is lost: the decoder would take later bytes for the missing ones.
+    @Test
+    void aConnectionEndsIfAPayloadGetsNoMemory() {
+        var channel = connect();
+        sendMuch(channel);
+        memory.full = true;
+        var read = Unpooled.wrappedBuffer(frame(LargeFrames.BYTES_MAX), 0, SMALL_BYTES);
+        assertThrows(OutOfMemoryError.class, () -> channel.writeInbound(read));
+        assertFalse(channel.isOpen());
+        assertEquals(0, read.refCnt());
+        assertEquals(1, places.availablePermits());
     }
 }
