@@ -18,6 +18,10 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
         # no huge pages on request, the JVM would warn.
         weirlog_pages=
         { read -r weirlog_pages </sys/kernel/mm/transparent_hugepage/enabled; } 2>/dev/null || true
+        # ZGC would warn too, and the option would take the place of reserved large pages.
+        case "${WEIRLOG_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+        *+UseZGC* | *UseLargePages*) weirlog_pages= ;;
+        esac
         case $weirlog_pages in
         *'[madvise]'*) options="$options -XX:+UseTransparentHugePages" ;;
         esac
