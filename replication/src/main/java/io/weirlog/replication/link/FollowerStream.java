@@ -129,7 +129,7 @@ public final class FollowerStream {
         this.outbox = new Outbox<>(threads.quick(), threads.reading(), this::catchesUp, this::run);
     }
 
-    /// What it reads may have left the page cache. Once all was sent, only what has just been written is to come.
+    /// What it reads may have left the page cache. Once all was sent, only new batches are to come.
     private boolean catchesUp() {
         return starting.get() > 0 || hasQueue;
     }

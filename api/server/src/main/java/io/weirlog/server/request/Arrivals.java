@@ -30,8 +30,8 @@ public final class Arrivals extends ServerStreamTracer.Factory {
     /// Each may hold one such frame that is not counted: 16 MiB together.
     private static final int CONNECTIONS_WITH_LARGE_FRAMES_MAX = 64;
 
-    /// A frame counts as a whole, however small its requests are. An address needs room for many frames, or requests
-    /// would be refused that fit when they come in small ones.
+    /// A frame counts as a whole, however small its requests are. An address needs room for many frames, or
+    /// requests would be refused that fit when they come in small ones.
     private static final int SHARE_FOR_LARGE_FRAMES_BYTES_MIN = 16 * LargeFrames.BYTES_MAX;
 
     private final Semaphore largeFrames = new Semaphore(CONNECTIONS_WITH_LARGE_FRAMES_MAX);
