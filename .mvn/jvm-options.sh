@@ -13,18 +13,8 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
     # much sooner, and the code is about as fast: on two processors it takes a third of them for minutes.
     server | dev | quickstart)
         options='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000'
+        # Netty would take a stack trace for one buffer in 128.
         options="$options -Dio.netty.leakDetection.level=disabled"
-        # A node's threads run briefly, so they often miss the processor's table of pages. Where the system gives
-        # no huge pages on request, the JVM would warn.
-        weirlog_pages=
-        { read -r weirlog_pages </sys/kernel/mm/transparent_hugepage/enabled; } 2>/dev/null || true
-        # ZGC would warn too, and the option would take the place of reserved large pages.
-        case "${WEIRLOG_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
-        *+UseZGC* | *UseLargePages*) weirlog_pages= ;;
-        esac
-        case $weirlog_pages in
-        *'[madvise]'*) options="$options -XX:+UseTransparentHugePages" ;;
-        esac
         ;;
     produce | consume) options='-XX:+UseSerialGC -Xmx512m' ;;
     *) options='-XX:+UseSerialGC -Xmx128m -XX:TieredStopAtLevel=1' ;;

@@ -1,7 +1,6 @@
 package io.weirlog.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -167,18 +166,6 @@ class LauncherTest {
         var run = Run.of(builder);
         assertEquals(1, run.exitCode());
         assertTrue(run.output().contains("NoSuchOption"), run.output());
-    }
-
-    /// Transparent huge pages make ZGC warn on standard output, and take the place of reserved ones.
-    @Test
-    void aNodeLeavesItsPagesToOptionsOfTheUser() throws Exception {
-        var script = ". .mvn/jvm-options.sh; weirlog_jvm_options server; echo \"$options\"";
-        for (var option : List.of("-XX:+UseZGC", "-XX:+UseLargePages")) {
-            var builder = new ProcessBuilder("sh", "-euc", script).directory(repository.toFile());
-            builder.environment().put("WEIRLOG_JAVA_OPTS", option);
-            var options = Run.of(builder).success().getLast();
-            assertFalse(options.contains("HugePages"), options);
-        }
     }
 
     /// As from cron, and in many containers.
