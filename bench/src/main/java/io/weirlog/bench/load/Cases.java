@@ -69,9 +69,8 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         Folders.awaitGone(contender.nodes().folder(), topic);
     }
 
-    /// Sends small and large requests of each kind, in turns, until the time is over. Three nodes on two processors
-    /// need
-    /// minutes until their code is compiled, and the compiler takes a third of the machine meanwhile.
+    /// Sends small and large requests of each kind, in turns, until the time is over. Three nodes on two
+    /// processors need minutes until their code is compiled, and the compiler takes a third of them meanwhile.
     ///
     /// @param transactions whether they are among the requests
     void warmUp(Contender contender, Duration duration, boolean transactions) throws Exception {
