@@ -113,6 +113,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         figures.add(row + ", MiB/s", name, measured.mebibytesPerSecond());
         figures.add(row + ", CPU s/million, client", name, measured.clientCpuSecondsPerMillion());
         figures.add(row + ", CPU s/million, all nodes", name, measured.nodesCpuSecondsPerMillion());
+        figures.add(row + ", % busy, the client's calling thread", name, measured.callerBusyPercent());
         figures.add(row + ", client allocates B/record", name, measured.clientAllocatedBytesPerRecord());
     }
 

@@ -9,16 +9,24 @@ import java.time.Duration;
 /// What moving records took.
 ///
 /// @param clientCpu processor time of this process
+/// @param callerCpu the part of it in the thread that calls the client
 /// @param nodesCpu processor time of all nodes' processes
 /// @param clientAllocatedBytes on the heap of this process
 record Measured(
-        long records, long bytes, Duration wall, Duration clientCpu, Duration nodesCpu, long clientAllocatedBytes) {
+        long records,
+        long bytes,
+        Duration wall,
+        Duration clientCpu,
+        Duration callerCpu,
+        Duration nodesCpu,
+        long clientAllocatedBytes) {
     Measured plus(Measured other) {
         return new Measured(
                 records + other.records,
                 bytes + other.bytes,
                 wall.plus(other.wall),
                 clientCpu.plus(other.clientCpu),
+                callerCpu.plus(other.callerCpu),
                 nodesCpu.plus(other.nodesCpu),
                 clientAllocatedBytes + other.clientAllocatedBytes);
     }
@@ -36,6 +44,11 @@ record Measured(
         return seconds(clientCpu) / records * 1e6;
     }
 
+    /// Near 100 the client sets the rate, and no broker could raise it.
+    double callerBusyPercent() {
+        return 100 * seconds(callerCpu) / seconds(wall);
+    }
+
     double nodesCpuSecondsPerMillion() {
         return seconds(nodesCpu) / records * 1e6;
     }
@@ -48,11 +61,12 @@ record Measured(
         return duration.toNanos() / 1e9;
     }
 
-    /// A stopwatch for wall and processor time on both sides.
+    /// A stopwatch for wall and processor time on both sides. Stopped by the thread that starts it.
     static final class Watch {
         private final Nodes nodes;
         private final long beganNanos = System.nanoTime();
         private final Duration clientBefore = clientCpu();
+        private final Duration callerBefore = callerCpu();
         private final Duration nodesBefore;
         private final long allocatedBefore = allocatedBytes();
 
@@ -67,12 +81,17 @@ record Measured(
                     bytes,
                     Duration.ofNanos(System.nanoTime() - beganNanos),
                     clientCpu().minus(clientBefore),
+                    callerCpu().minus(callerBefore),
                     nodes.cpu().minus(nodesBefore),
                     allocatedBytes() - allocatedBefore);
         }
 
         private static long allocatedBytes() {
             return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
+        }
+
+        private static Duration callerCpu() {
+            return Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
         }
 
         private static Duration clientCpu() {
