@@ -2,6 +2,7 @@ package io.weirlog.replication;
 
 import static io.weirlog.replication.LonePartition.ID;
 import static io.weirlog.replication.LonePartition.get;
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -185,8 +186,8 @@ class PartitionAppendsTest {
             case AppendResult.NotAppended(var refusal) -> assertInstanceOf(AppendRefusal.StorageFailed.class, refusal);
             case AppendResult.InLog appended -> throw new AssertionError(appended);
         }
-        assertInstanceOf(
-                PartitionView.Failed.class, broker.partitions().view(ID).orElseThrow());
+        // The append is answered first.
+        await(() -> broker.partitions().view(ID).orElseThrow() instanceof PartitionView.Failed);
     }
 
     @Test

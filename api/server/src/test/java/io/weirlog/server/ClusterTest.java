@@ -121,7 +121,7 @@ class ClusterTest {
             cluster.start(1);
             await(() -> !isFenced(cluster.node(1), 2));
             await(() -> describe(cluster.node(2), "topic-2").getPartitionsList().stream()
-                    .allMatch(Partition::hasLeader));
+                    .allMatch(partition -> namesPresentAddress(cluster, partition)));
             writeToAll(cluster, describe(cluster.node(2), "topic-2"), "again");
         }
     }
@@ -250,6 +250,13 @@ class ClusterTest {
                         .setPartitions(partitions)
                         .setReplicationFactor(replicationFactor)
                         .build());
+    }
+
+    /// A node gets another port at each start.
+    private static boolean namesPresentAddress(TestCluster cluster, Partition partition) {
+        var leader = partition.getLeader();
+        return partition.hasLeader()
+                && leader.getAddress().equals(cluster.node(leader.getBrokerId()).node.clientAddress());
     }
 
     private static void writeToAll(TestCluster cluster, Topic topic, String value) {
