@@ -256,7 +256,8 @@ class ClusterTest {
     private static boolean namesPresentAddress(TestCluster cluster, Partition partition) {
         var leader = partition.getLeader();
         return partition.hasLeader()
-                && leader.getAddress().equals(cluster.node(leader.getBrokerId()).node.clientAddress());
+                && leader.getAddress()
+                        .equals(cluster.node(leader.getBrokerId()).node.clientAddress());
     }
 
     private static void writeToAll(TestCluster cluster, Topic topic, String value) {
