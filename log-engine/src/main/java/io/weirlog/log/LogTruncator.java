@@ -77,11 +77,17 @@ final class LogTruncator {
 
     private void startAnew(Offset start) throws IOException {
         var base = state.view().segment(0).baseOffset();
+        // Then a start after a crash finishes this. An emptied log that kept its old start would end before
+        // committed offsets (R2), and give them to other records if it led.
+        var isNotedFirst = start.value() >= state.view().logEndOffset();
+        if (isNotedFirst) {
+            syncer.exclusively(() -> LogStartFile.write(context.storage(), context.directory(), start.value()));
+        }
         producers.clear();
         cut(new Cut(0, 0, base), Math.min(base, start.value()), EpochHistory.EMPTY);
         syncer.exclusively(() -> {
             // At no time the log start may be before the first segment: that would look as if one were lost.
-            if (start.value() >= base) {
+            if (start.value() >= base && !isNotedFirst) {
                 LogStartFile.write(context.storage(), context.directory(), start.value());
             }
             moveEmptySegment(base, start.value());

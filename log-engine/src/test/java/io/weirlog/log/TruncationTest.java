@@ -98,7 +98,9 @@ class TruncationTest {
                 if (finished || (log.logStartOffset().value() == start && start > 0)) {
                     assertEquals(new Offset(start), log.logStartOffset());
                     assertEquals(new Offset(start), log.logEndOffset());
-                    assertEquals(Optional.empty(), log.latestEpoch());
+                    // With only the new start noted, it is the old log with all its records deleted.
+                    var mayKeepEpoch = !finished && start == records.size();
+                    assertTrue(mayKeepEpoch || log.latestEpoch().isEmpty(), "after " + changes);
                 } else {
                     assertEquals(Offset.ZERO, log.logStartOffset());
                 }

@@ -1,0 +1,47 @@
+package io.weirlog.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// R2: a replica that may be elected is told to start over at its end or later, and the power fails meanwhile.
+class StartOverCrashTest {
+    private static final long END = 6;
+
+    @ParameterizedTest
+    @ValueSource(longs = {END, END + 10})
+    void theLogIsWholeOrBeginsAtItsNewStart(long start) throws Exception {
+        var disk = CrashRun.newDisk(1);
+        var crashes = new ArrayList<FaultyStorage>();
+        try (var log = CrashRun.open(disk, LogConfig.defaults())) {
+            log.beginEpoch(TestLogs.EPOCH);
+            for (var segment = 0; segment < 3; segment++) {
+                log.roll();
+                log.append(List.of(TestLogs.batch(2, 1)), TestLogs.EPOCH, TestLogs.NOW);
+            }
+            log.sync();
+            disk.faults().onBoundary(_ -> {
+                for (var mode : LossMode.values()) {
+                    crashes.add(disk.recoverAs(mode, crashes.size()));
+                }
+            });
+            log.truncateFullyAndStartAt(new Offset(start));
+            disk.faults().onBoundary(_ -> {});
+        }
+        assertFalse(crashes.isEmpty());
+        for (var crashed : crashes) {
+            try (var log = CrashRun.open(crashed, LogConfig.defaults())) {
+                var expected = log.logStartOffset().equals(Offset.ZERO) ? List.of(0L, END) : List.of(start, start);
+                var first = log.logStartOffset().value();
+                assertEquals(expected, List.of(first, log.logEndOffset().value()));
+            }
+        }
+    }
+}
