@@ -217,6 +217,10 @@ public final class PartitionLog implements AutoCloseable {
     /// log begins beyond its end. Durable on return; slices that are open stay as they are.
     public void truncateFullyAndStartAt(Offset start) throws IOException {
         compaction.beforeTruncation(Offset.ZERO);
+        if (start.isBefore(logEndOffset())) {
+            // Otherwise a crash could leave an empty log at the old start, before committed offsets (R2).
+            retention.deleteRecordsBefore(start);
+        }
         truncator.truncateFullyAndStartAt(start);
         compaction.deletes().forgetIfEmpty();
         appender.activeReplaced();

@@ -1,7 +1,7 @@
 package io.weirlog.log;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
@@ -11,12 +11,13 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// R2: a replica that may be elected is told to start over at its end or later, and the power fails meanwhile.
+/// R2: a replica that may be elected is told to start over, and the power fails meanwhile. The new start lies inside
+/// its log if it has uncommitted records of an epoch that the leader no longer knows.
 class StartOverCrashTest {
     private static final long END = 6;
 
     @ParameterizedTest
-    @ValueSource(longs = {END, END + 10})
+    @ValueSource(longs = {1, 2, 3, 4, END, END + 10})
     void theLogIsWholeOrBeginsAtItsNewStart(long start) throws Exception {
         var disk = CrashRun.newDisk(1);
         var crashes = new ArrayList<FaultyStorage>();
@@ -38,9 +39,11 @@ class StartOverCrashTest {
         assertFalse(crashes.isEmpty());
         for (var crashed : crashes) {
             try (var log = CrashRun.open(crashed, LogConfig.defaults())) {
-                var expected = log.logStartOffset().equals(Offset.ZERO) ? List.of(0L, END) : List.of(start, start);
                 var first = log.logStartOffset().value();
-                assertEquals(expected, List.of(first, log.logEndOffset().value()));
+                var end = log.logEndOffset().value();
+                var isWhole = first == 0 && end == END;
+                var hasNewStart = first == start && end >= start && end <= Math.max(start, END);
+                assertTrue(isWhole || hasNewStart, "the log goes from " + first + " to " + end);
             }
         }
     }

@@ -84,7 +84,7 @@ class TruncationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 5, 6, 42, 1000})
-    void aFullTruncationThatIsCutShortLeavesAPrefixOrTheNewLog(long start) throws Exception {
+    void aFullTruncationThatIsCutShortLeavesOldRecordsOrTheNewLog(long start) throws Exception {
         var origin = directory.resolve("origin");
         var records = write(origin);
         var finished = false;
@@ -94,15 +94,16 @@ class TruncationTest {
             finished = dies(place, changes, log -> log.truncateFullyAndStartAt(new Offset(start)));
             try (var log = TestLogs.openUnsynced(place, CONFIG)) {
                 var found = TestLogs.readAll(log);
-                assertEquals(records.subList(0, found.size()), found, "after " + changes);
-                if (finished || (log.logStartOffset().value() == start && start > 0)) {
+                if (finished || (found.isEmpty() && start > 0)) {
                     assertEquals(new Offset(start), log.logStartOffset());
                     assertEquals(new Offset(start), log.logEndOffset());
                     // With only the new start noted, it is the old log with all its records deleted.
                     var mayKeepEpoch = !finished && start == records.size();
                     assertTrue(mayKeepEpoch || log.latestEpoch().isEmpty(), "after " + changes);
                 } else {
-                    assertEquals(Offset.ZERO, log.logStartOffset());
+                    var first = (int) log.logStartOffset().value();
+                    assertTrue(first == 0 || first == start, "begins at " + first + " after " + changes);
+                    assertEquals(records.subList(first, first + found.size()), found, "after " + changes);
                 }
                 log.truncateFullyAndStartAt(new Offset(start));
                 log.beginEpoch(new LeaderEpoch(3));
