@@ -54,6 +54,8 @@ final class IndexFiles {
     private SegmentIndexes createWithRoom() throws IOException {
         var empty = SegmentIndexes.create(context, segment.baseOffset());
         try {
+            // Room for the time index alone would leave the segment an empty offset index for good.
+            empty.offsets().makeRoom();
             empty.times().makeRoom();
             return empty;
         } catch (IOException | RuntimeException | InternalError e) {

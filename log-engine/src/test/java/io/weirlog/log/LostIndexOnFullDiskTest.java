@@ -60,10 +60,7 @@ class LostIndexOnFullDiskTest {
         }
     }
 
-    /// The owner tries with each retention pass, and other partitions wait for it.
-    @Test
-    void aRepairWithoutRoomDoesNotReadTheSegment() throws Exception {
-        var disk = new FaultyStorage(1);
+    private static void closeWithDamagedTimeIndex(FaultyStorage disk) throws Exception {
         try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
             log.beginEpoch(TestLogs.EPOCH);
             for (var i = 0; i < 100; i++) {
@@ -72,6 +69,13 @@ class LostIndexOnFullDiskTest {
             log.roll();
         }
         disk.flipBit(LogFileNames.segmentFile(DIRECTORY, 0, LogFileNames.TIME_INDEX), 7 * Byte.SIZE);
+    }
+
+    /// The owner tries with each retention pass, and other partitions wait for it.
+    @Test
+    void aRepairWithoutRoomDoesNotReadTheSegment() throws Exception {
+        var disk = new FaultyStorage(1);
+        closeWithDamagedTimeIndex(disk);
         try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
             assertTrue(log.findByTimestamp(TestLogs.NOW, log.logEndOffset()).isPresent());
             disk.faults().limitGrowth(0);
@@ -80,6 +84,23 @@ class LostIndexOnFullDiskTest {
             var reads = disk.faults().calls(Operation.READ) - before;
             assertTrue(reads < 10, reads + " reads");
             disk.faults().calm();
+        }
+    }
+
+    /// Otherwise the segment would keep an empty offset index, and each read would walk it from its front.
+    @Test
+    void aRepairWaitsForRoomForBothIndexes() throws Exception {
+        var disk = new FaultyStorage(1);
+        var offsetIndex = LogFileNames.segmentFile(DIRECTORY, 0, LogFileNames.OFFSET_INDEX);
+        closeWithDamagedTimeIndex(disk);
+        var wholeBytes = disk.sizeBytes(offsetIndex);
+        try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
+            assertTrue(log.findByTimestamp(TestLogs.NOW, log.logEndOffset()).isPresent());
+            disk.faults().limitGrowth(4096);
+            log.applyRetention(TestLogs.NOW, log.logEndOffset());
+            disk.faults().calm();
+            log.applyRetention(TestLogs.NOW, log.logEndOffset());
+            assertEquals(wholeBytes, disk.sizeBytes(offsetIndex));
         }
     }
 
