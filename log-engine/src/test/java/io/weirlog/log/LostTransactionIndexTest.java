@@ -180,28 +180,36 @@ class LostTransactionIndexTest {
         }
     }
 
+    private static void writeSegmentToCompact(PartitionLog log) throws IOException {
+        log.beginEpoch(TestLogs.EPOCH);
+        write(log, 1);
+        abort(log, 1);
+        log.append(List.of(TestLogs.batch(5, 1), TestLogs.batch(5, 1)), TestLogs.EPOCH, TestLogs.NOW);
+        write(log, 2);
+        abort(log, 2);
+        log.roll();
+    }
+
     /// The memory is full before the abort of producer 2, so the new segment keeps its entry and its record.
+    private static void compactInPart(PartitionLog log, OwnerThread owner) throws Exception {
+        var memory = new CompactionMemory(16 * OffsetMap.SLOT_BYTES, 0.5, 1, 1);
+        log.compaction().clean(owner, memory, _ -> {}, log.logEndOffset(), TestLogs.NOW);
+    }
+
     @Test
     void aCrashDuringCompactionLosesNoEntry() throws Exception {
         var disk = CrashRun.newDisk(1);
         var config = LogConfig.builder().compacted(true).build();
         var crashes = new ArrayList<FaultyStorage>();
         try (var log = CrashRun.open(disk, config)) {
-            log.beginEpoch(TestLogs.EPOCH);
-            write(log, 1);
-            abort(log, 1);
-            log.append(List.of(TestLogs.batch(5, 1), TestLogs.batch(5, 1)), TestLogs.EPOCH, TestLogs.NOW);
-            write(log, 2);
-            abort(log, 2);
-            log.roll();
+            writeSegmentToCompact(log);
             log.sync();
             disk.faults().onBoundary(_ -> {
                 for (var i = 0; i < 8; i++) {
                     crashes.add(disk.recoverAs(LossMode.TORN, SPREAD * crashes.size()));
                 }
             });
-            var memory = new CompactionMemory(16 * OffsetMap.SLOT_BYTES, 0.5, 1, 1);
-            log.compaction().clean(OwnerThread.Step::run, memory, _ -> {}, log.logEndOffset(), TestLogs.NOW);
+            compactInPart(log, OwnerThread.Step::run);
             disk.faults().onBoundary(_ -> {});
             assertEquals(List.of(2L), abortedProducers(log));
         }
@@ -303,13 +311,7 @@ class LostTransactionIndexTest {
         var swap = LogFileNames.swapFile(CrashRun.DIRECTORY, new LogFileNames.SwapRange(0, 14));
         FaultyStorage crashed;
         try (var log = CrashRun.open(disk, config)) {
-            log.beginEpoch(TestLogs.EPOCH);
-            write(log, 1);
-            abort(log, 1);
-            log.append(List.of(TestLogs.batch(5, 1), TestLogs.batch(5, 1)), TestLogs.EPOCH, TestLogs.NOW);
-            write(log, 2);
-            abort(log, 2);
-            log.roll();
+            writeSegmentToCompact(log);
             assertTrue(disk.exists(checksums));
             disk.faults().onBoundary(_ -> {
                 if (disk.exists(swap)) {
@@ -320,8 +322,7 @@ class LostTransactionIndexTest {
                 step.run();
                 disk.faults().calm();
             };
-            var memory = new CompactionMemory(16 * OffsetMap.SLOT_BYTES, 0.5, 1, 1);
-            log.compaction().clean(owner, memory, _ -> {}, log.logEndOffset(), TestLogs.NOW);
+            compactInPart(log, owner);
             disk.faults().onBoundary(_ -> {});
             crashed = disk.recoverAs(LossMode.ALL_KEPT, 1);
         }
