@@ -305,13 +305,23 @@ public final class FollowerStream {
             underWayBytes = flow.underWayBytes();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the stream to follower broker {} failed", follower, e);
-            batch.clear();
-            moves.clear();
+            dropUnsent();
             outbound.close("the leader's broker failed: see its log");
             ended();
         } finally {
             fresh.clear();
         }
+    }
+
+    /// A slice keeps its segment's file open. Closing one that the transport has closed does no harm.
+    private void dropUnsent() {
+        for (var message : batch) {
+            if (message instanceof ToFollower.Log log) {
+                log.slice().close();
+            }
+        }
+        batch.clear();
+        moves.clear();
     }
 
     /// Of one partition everything goes in the order in which it was told.

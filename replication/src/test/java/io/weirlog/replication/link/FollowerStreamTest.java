@@ -2,6 +2,7 @@ package io.weirlog.replication.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
@@ -10,6 +11,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.LogSlice;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
@@ -21,6 +23,7 @@ import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.ReplicationStream;
 import io.weirlog.replication.core.StreamSession;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FollowerStreamTest {
     private static final TopicPartition PARTITION = new TopicPartition(new TopicId(new UUID(1, 2)), 0);
+    private static final TopicPartition FAULTY = new TopicPartition(new TopicId(new UUID(3, 4)), 0);
     private static final LeaderEpoch EPOCH = new LeaderEpoch(1);
     private static final StreamSession SESSION = new StreamSession(1);
 
@@ -53,7 +57,9 @@ class FollowerStreamTest {
     };
 
     /// @param copies how many reads were given one
-    private record OnlyLog(PartitionLog log, AtomicInteger copies) implements FollowerStream.Leaders {
+    /// @param slices all that were read
+    private record OnlyLog(PartitionLog log, AtomicInteger copies, List<LogSlice> slices)
+            implements FollowerStream.Leaders {
         @Override
         public boolean said(FollowerStream stream, TopicPartition partition, FollowerMessage message) {
             return true;
@@ -72,9 +78,13 @@ class FollowerStreamTest {
         @Override
         public Optional<FollowerStream.Read> read(
                 TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh) throws IOException {
+            if (partition.equals(FAULTY)) {
+                throw new IllegalStateException("as the test wants it");
+            }
             fresh.ifPresent(_ -> copies.incrementAndGet());
             var read = log.read(from, bytesMax, log.logEndOffset());
             var slice = assertInstanceOf(ReadResult.Slice.class, read).slice();
+            slices.add(slice);
             return Optional.of(new FollowerStream.Read(slice, new LeaderMessage.Progress(from, from)));
         }
     }
@@ -101,6 +111,7 @@ class FollowerStreamTest {
     }
 
     private final AtomicInteger copies = new AtomicInteger();
+    private final List<LogSlice> slices = new ArrayList<>();
 
     private FollowerStream stream(PartitionLog log) {
         return stream(log, 1 << 20, Runnable::run, Runnable::run);
@@ -109,7 +120,7 @@ class FollowerStreamTest {
     private FollowerStream stream(PartitionLog log, int windowBytes, Executor quick, Executor reading) {
         return new FollowerStream(
                 new BrokerId(3),
-                new OnlyLog(log, copies),
+                new OnlyLog(log, copies, slices),
                 outbound,
                 new ReplicationStream.Limits(windowBytes, 1 << 10),
                 new FollowerStream.Threads(quick, reading, DelayedTasks.AT_ONCE),
@@ -235,6 +246,21 @@ class FollowerStreamTest {
         assertEquals(List.of(), ends);
         var said = assertInstanceOf(ToFollower.Say.class, sent.getLast());
         assertInstanceOf(LeaderMessage.Refused.class, said.message());
+    }
+
+    /// An open slice keeps its segment's file, and so its disk space, until the process ends.
+    @Test
+    void aStreamThatFailsClosesWhatItHasRead(@TempDir Path folder) throws Exception {
+        var reading = new ArrayDeque<Runnable>();
+        try (var log = open(folder)) {
+            var stream = stream(log, 1 << 20, Runnable::run, reading::add);
+            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
+            stream.startSending(FAULTY, SESSION, Offset.ZERO, new Offset(1), false);
+            reading.remove().run();
+            assertEquals(1, ends.size());
+            var unsent = slices.getFirst();
+            assertThrows(IllegalStateException.class, () -> unsent.writeTo(OutputStream.nullOutputStream()));
+        }
     }
 
     /// Each message costs the follower as much as a small batch.

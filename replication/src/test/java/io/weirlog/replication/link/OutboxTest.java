@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 class OutboxTest {
@@ -32,6 +34,38 @@ class OutboxTest {
         outbox.put("credit", "4", String::concat);
         tasks.remove().run();
         assertEquals(List.of("123", "4"), done);
+    }
+
+    /// Its run is scheduled on the quick executor, and its work may block by the time that the run begins.
+    private Outbox<String> aboutToHandOver(Executor patient) {
+        var mayBlock = new boolean[1];
+        var box = new Outbox<String>(tasks::add, patient, () -> mayBlock[0], done::addAll);
+        box.put("accept");
+        mayBlock[0] = true;
+        box.put("start");
+        return box;
+    }
+
+    @Test
+    void whatComesDuringAHandOverIsDoneAfterIt() {
+        var patient = new ArrayDeque<Runnable>();
+        var box = aboutToHandOver(patient::add);
+        tasks.remove().run();
+        box.put("stop");
+        box.hurry();
+        assertEquals(List.of(), done);
+        patient.remove().run();
+        assertEquals(List.of("accept", "start", "stop"), done);
+        assertEquals(0, tasks.size() + patient.size());
+    }
+
+    @Test
+    void aRunThatCannotBeHandedOverGoesOnInPlace() {
+        aboutToHandOver(_ -> {
+            throw new RejectedExecutionException("the pool is closed");
+        });
+        tasks.remove().run();
+        assertEquals(List.of("accept", "start"), done);
     }
 
     @Test
