@@ -105,6 +105,6 @@ public final class Figures {
 
     private static double median(List<Double> values) {
         var sorted = values.stream().mapToDouble(value -> value).sorted().toArray();
-        return sorted[sorted.length / 2];
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 }
