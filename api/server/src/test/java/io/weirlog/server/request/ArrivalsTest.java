@@ -210,6 +210,17 @@ class ArrivalsTest {
         assertTrue(held <= LargeFrames.BYTES_MAX, () -> held + " bytes");
     }
 
+    @Test
+    void aCallThatIsCancelledAfterALargeFrameOfSmallMessagesHoldsNothing() throws Exception {
+        var hog = hog(serve(LONG));
+        // Zeros are empty messages of five bytes each; the last one is not complete.
+        var stream = sendLargeFrame(hog, new byte[200_001]);
+        assertTrue(memory.bytesInUse() > 200_000, () -> memory.bytesInUse() + " bytes");
+        hog.reset(stream);
+        hog.flush();
+        await("all is given back", () -> memory.bytesInUse() == 0);
+    }
+
     /// One frame with several small requests could exceed the share.
     @Test
     void aSmallShareOfMemoryKeepsSmallFrames() {
@@ -229,7 +240,12 @@ class ArrivalsTest {
     }
 
     private long heldAfterLargeFrame(byte[] payload) throws IOException {
-        var hog = hog(serve(LONG));
+        sendLargeFrame(hog(serve(LONG)), payload);
+        return memory.bytesInUse();
+    }
+
+    /// Returns the id of the frame's stream once the server has read the frame.
+    private static int sendLargeFrame(RawHttp2 hog, byte[] payload) throws IOException {
         var produce = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
         var message = largeMessage();
         var stream = 1;
@@ -245,7 +261,7 @@ class ArrivalsTest {
         hog.data(stream + 2, RawHttp2.message(new byte[0]), true);
         hog.flush();
         while (hog.read().stream() != stream + 2) {}
-        return memory.bytesInUse();
+        return stream;
     }
 
     /// Reads up to the end of a call, or to that setting.
