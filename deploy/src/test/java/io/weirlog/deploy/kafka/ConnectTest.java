@@ -75,8 +75,12 @@ class ConnectTest {
             try (var worker = connect.start()) {
                 connect.configureExactSource(worker, input, topic);
                 Programs.awaitWhileAlive(worker, () -> ends(topic, READ_COMMITTED) > 0);
-                // A transaction is open, and has records in the log.
-                Programs.killWhen(worker, () -> ends(topic, READ_UNCOMMITTED) > ends(topic, READ_COMMITTED));
+                // The committed transaction looks open until each partition has its marker. Records beyond these
+                // markers belong to a later transaction.
+                var withMarkers = ends(topic, READ_UNCOMMITTED) + PARTITIONS;
+                Programs.killWhen(
+                        worker,
+                        () -> ends(topic, READ_UNCOMMITTED) > Math.max(withMarkers, ends(topic, READ_COMMITTED)));
             }
             var open = ends(topic, READ_UNCOMMITTED) - ends(topic, READ_COMMITTED);
             try (var worker = connect.start()) {
