@@ -1,7 +1,6 @@
 package io.weirlog.client;
 
 import io.grpc.Status;
-import io.weirlog.v1.AppendFailure;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
@@ -18,7 +17,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -27,6 +25,7 @@ import org.slf4j.LoggerFactory;
 /// The producer's own thread: it owns everything that was sent, and takes what is ready from the accumulator.
 ///
 /// One turn: handle what arrived, send what may be sent, fail what is late, then sleep until one of these is due.
+/// [BatchRetries] decides what happens to a batch after a failed attempt.
 final class Sender implements Runnable, ProduceStream.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
     private static final long CHECK_NANOS = Duration.ofMillis(50).toNanos();
@@ -35,10 +34,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
     /// An answer that takes longer than this makes the sender ask who leads now.
     private static final long SUSPECT_NANOS = Duration.ofMillis(500).toNanos();
     private static final long ASK_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
-    /// A refusal may also come late because the broker has waited for what was missing.
-    private static final long ATTEMPT_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
-    private final ProducerOptions options;
     private final RecordAccumulator accumulator;
     private final MetadataCache metadata;
     private final MetadataRefresh refresh;
@@ -46,6 +42,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
     private final TransactionIdentity transaction = new TransactionIdentity();
     private final IdentitySource identities;
     private final Completions completions;
+    private final BatchRetries retries;
     private final Queue<Runnable> mailbox = new ConcurrentLinkedQueue<>();
     private final Set<PartitionLane> active = new LinkedHashSet<>();
     private final Thread thread;
@@ -60,12 +57,12 @@ final class Sender implements Runnable, ProduceStream.Listener {
     private volatile boolean stopping;
 
     Sender(ProducerOptions options, RecordAccumulator accumulator, MetadataCache metadata, Connections connections) {
-        this.options = options;
         this.accumulator = accumulator;
         this.metadata = metadata;
         this.refresh = new MetadataRefresh(metadata, connections.config().metadataMaxAge(), this::post);
         this.completions = new Completions(options, accumulator);
         this.routes = new ProduceRoutes(options, metadata, connections, this, this::post);
+        this.retries = new BatchRetries(options, accumulator, metadata, refresh, routes, completions);
         this.identities = options.transactionalId().isEmpty()
                 ? new ProducerIdentities(new UnaryCalls(connections), this::post)
                 : transaction;
@@ -161,7 +158,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var nowNanos = System.nanoTime();
         if (nowNanos - checkedNanos >= CHECK_NANOS) {
             checkedNanos = nowNanos;
-            failLate(nowNanos);
+            retries.failLate(active, nowNanos);
             breakSilent(nowNanos);
             lookForLeaders(nowNanos);
         }
@@ -247,7 +244,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         }
         var tooLarge = route.stream().refusal(batch);
         if (tooLarge.isPresent()) {
-            onTooLarge(lane, batch, inWindow, tooLarge.get());
+            retries.onTooLarge(lane, batch, inWindow, tooLarge.get());
             return;
         }
         if (inWindow) {
@@ -257,22 +254,6 @@ final class Sender implements Runnable, ProduceStream.Listener {
         }
         batch.stamp(lane.window().numbers(batch));
         routes.send(lane, batch, route, nowNanos);
-    }
-
-    /// Sent, the batch would end the stream, and take down what is on its way with it.
-    ///
-    /// @param inWindow whether it was sent before, as to a broker that takes more
-    private void onTooLarge(PartitionLane lane, ProducerBatch batch, boolean inWindow, Problem problem) {
-        var mayGoInParts = batch.recordCount() > 1;
-        if (inWindow && mayGoInParts && lane.window().maySplit(batch)) {
-            lane.window().split(batch, halves(batch));
-        } else if (inWindow) {
-            completions.end(lane.window().rejected(batch), problem);
-        } else if (mayGoInParts) {
-            lane.putFirst(halves(batch));
-        } else {
-            completions.failNotAppended(batch, problem);
-        }
     }
 
     /// Whether the lane may go on as somebody.
@@ -314,86 +295,10 @@ final class Sender implements Runnable, ProduceStream.Listener {
                     completions.failOvertaken(overtaken.batch());
                 }
             } else {
-                onFailed(lane, batch, result.getFailure());
+                retries.onFailed(lane, batch, result.getFailure()).ifPresent(fenced -> halted = Optional.of(fenced));
             }
         }
         routes.finishIfDrained(stream);
-    }
-
-    private void onFailed(PartitionLane lane, ProducerBatch batch, AppendFailure failure) {
-        var problem = failure.getProblem();
-        if (failure.getOutcome() != AppendOutcome.APPEND_OUTCOME_NOT_APPENDED) {
-            onUnknown(lane, batch, problem);
-            return;
-        }
-        var reason = problem.getReason();
-        if (reason == ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH) {
-            metadata.doubt(lane.partition().topic());
-        }
-        if (reason == ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE
-                || reason == ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER) {
-            completions.end(lane.window().outOfSequence(batch), problem);
-        } else if (reason == ErrorReason.ERROR_REASON_PRODUCER_FENCED) {
-            completions.end(lane.window().rejected(batch), problem);
-            if (lane.window().producer().isPresent()) {
-                // Otherwise it is about a transaction before this one.
-                halted = Optional.of(problem);
-            }
-        } else if (isOfOneRecord(reason)
-                && batch.recordCount() > 1
-                && lane.window().maySplit(batch)) {
-            if (reason == ErrorReason.ERROR_REASON_BATCH_TOO_LARGE) {
-                lane.limitBatchBytes(batch.encodedBytes() / 2);
-            }
-            lane.window().split(batch, halves(batch));
-        } else {
-            onRefused(lane, batch, problem);
-        }
-    }
-
-    /// Whether fewer records may be taken where these are not: one bad record fails alone (KIP-126, KIP-467).
-    private static boolean isOfOneRecord(ErrorReason reason) {
-        return reason == ErrorReason.ERROR_REASON_BATCH_TOO_LARGE
-                || reason == ErrorReason.ERROR_REASON_RECORD_TOO_LARGE
-                || reason == ErrorReason.ERROR_REASON_INVALID_RECORD
-                || reason == ErrorReason.ERROR_REASON_INVALID_TIMESTAMP;
-    }
-
-    private List<ProducerBatch> halves(ProducerBatch batch) {
-        var halves = batch.halves();
-        accumulator.replaced(batch, halves);
-        return halves;
-    }
-
-    /// An attempt that the deadline cuts off would leave unknown what is certain now. The next one takes as long as
-    /// the last, or so.
-    private void onRefused(PartitionLane lane, ProducerBatch batch, Problem problem) {
-        var nowNanos = System.nanoTime();
-        var attemptNanos = Math.min(nowNanos - batch.sentNanos(), ATTEMPT_NANOS_MAX);
-        var remainingMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos(batch) - nowNanos - attemptNanos);
-        var decision = RetryPolicy.DEFAULT.append(
-                problem, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, batch.attempts(), remainingMillis, random());
-        if (decision instanceof RetryPolicy.Retry retry) {
-            completions.end(lane.window().refused(batch), problem);
-            pause(lane, batch, retry, problem);
-        } else {
-            completions.end(lane.window().rejected(batch), problem);
-        }
-    }
-
-    private void onUnknown(PartitionLane lane, ProducerBatch batch, Problem problem) {
-        completions.end(lane.window().unknown(batch), problem);
-        if (!batch.isCompleted()) {
-            pause(lane, batch, RetryPolicy.DEFAULT.unknown(problem, batch.attempts(), random()), problem);
-        }
-    }
-
-    private void pause(PartitionLane lane, ProducerBatch batch, RetryPolicy.Retry retry, Problem problem) {
-        lane.retryAt(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(retry.delayMillis()));
-        if (retry.refreshMetadata()) {
-            routes.leaderNamed(batch, problem);
-            refresh.want(lane.partition().topic());
-        }
     }
 
     @Override
@@ -408,7 +313,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var wasOpening = stream.phase() == ProduceStream.Phase.OPENING;
         LOG.debug("stream to {} ended: {}", stream.address(), problem.getMessage());
         routes.ended(stream, problem);
-        stream.takeAll().forEach(batch -> onUnknown(accumulator.lane(batch.partition()), batch, problem));
+        stream.takeAll().forEach(batch -> retries.onUnknown(accumulator.lane(batch.partition()), batch, problem));
         var isFinal = wasOpening
                 && RetryPolicy.DEFAULT.repeatable(problem, 1, Long.MAX_VALUE, random()) instanceof RetryPolicy.Fail;
         if (isFinal) {
@@ -422,23 +327,6 @@ final class Sender implements Runnable, ProduceStream.Listener {
 
     private Collection<String> activeTopics() {
         return active.stream().map(lane -> lane.partition().topic()).collect(Collectors.toSet());
-    }
-
-    /// Fails what has taken too long. A batch on its way keeps its place in the window until its stream is done
-    /// with it.
-    private void failLate(long nowNanos) {
-        for (var lane : active) {
-            for (var batch : lane.takeExpired(nowNanos)) {
-                completions.failLate(batch, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
-            }
-            var sent = new ArrayList<>(lane.window().waiting());
-            sent.addAll(lane.window().onItsWay());
-            for (var batch : sent) {
-                if (nowNanos - deadlineNanos(batch) >= 0) {
-                    completions.endLate(lane.window().expired(batch));
-                }
-            }
-        }
     }
 
     private void breakSilent(long nowNanos) {
@@ -469,7 +357,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
                 continue;
             }
             for (var batch : routes.takeOvertaken(lane, late, nowNanos - SUSPECT_NANOS)) {
-                onUnknown(
+                retries.onUnknown(
                         lane,
                         batch,
                         Problems.problem(
@@ -489,10 +377,6 @@ final class Sender implements Runnable, ProduceStream.Listener {
             }
         }
         return before;
-    }
-
-    private long deadlineNanos(ProducerBatch batch) {
-        return batch.createdNanos() + options.deliveryTimeout().toNanos();
     }
 
     private void failWaiting(PartitionLane lane, Problem problem) {
