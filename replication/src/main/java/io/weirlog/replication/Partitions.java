@@ -16,7 +16,6 @@ import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.LeaderLink;
 import io.weirlog.replication.link.LeaderLinks;
-import io.weirlog.replication.link.ReassignmentThrottle;
 import io.weirlog.replication.link.ReplicaTransport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +45,6 @@ public final class Partitions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
 
-    private static final long LINK_TICK_MILLIS = 100;
-    private static final long TICK_MILLIS = 500;
-    private static final long ALLOWANCE_MILLIS = 50;
     private static final long STREAM_WINDOW_BYTES = 4 << 20;
 
     private final PartitionsConfig config;
@@ -72,11 +67,7 @@ public final class Partitions implements AutoCloseable {
     private final RecordDeletions deletions = new RecordDeletions();
     private final ProducerLookups producerLookups = new ProducerLookups();
     private final Execution execution;
-    private final Execution.Timer janitor;
-    /// Note the watermarks of a data directory each.
-    private final List<Execution.Timer> noting = new ArrayList<>();
-    /// For what must not wait for a disk: a leader whose streams are silent for some seconds is taken for dead.
-    private final Execution.Timer ticks;
+    private final PeriodicTasks periodic;
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     /// By the thread that assigns.
@@ -119,8 +110,8 @@ public final class Partitions implements AutoCloseable {
         this.config = config;
         this.execution = execution;
         this.stats = new ReplicationStats(clock::nanoTime);
-        this.janitor = execution.timer();
-        this.ticks = execution.timer();
+        var janitor = execution.timer();
+        var ticks = execution.timer();
         this.directories = DataDirectories.scan(disks, config.dataDirectories());
         this.failedSyncs = FailedSyncs.read(disks, directories);
         var storage = new WatchedSyncs(disks, failedSyncs);
@@ -156,28 +147,10 @@ public final class Partitions implements AutoCloseable {
                         config.reassignmentBytesPerSecond().isPresent()),
                 new FollowerStream.Threads(streamers::executeSoon, streamers, transport.timer(ticks)),
                 clock::nanoTime);
-        schedule();
+        this.periodic = new PeriodicTasks(
+                janitor, ticks, new PeriodicTasks.Parts(hosted, directories, failures, services, followers));
+        periodic.start(config, execution, this::reportRecovery);
         logs.finishDeletions();
-    }
-
-    private void schedule() {
-        janitor.every(
-                config.retentionInterval().toMillis(),
-                () -> hosted.tellAll(host -> host.upkeep().applyRetention()));
-        for (var folder : directories.online()) {
-            // Each by itself: others must not wait for a disk that gives no answer.
-            var timer = execution.timer();
-            noting.add(timer);
-            timer.every(config.watermarkCheckpointInterval().toMillis(), () -> noteWatermarks(folder));
-        }
-        janitor.every(TICK_MILLIS, this::reportRecovery);
-        ticks.every(TICK_MILLIS, () -> hosted.tick(services::nowMillis));
-        ticks.every(TICK_MILLIS, followers::tick);
-        config.reassignmentBytesPerSecond().ifPresent(bytes -> {
-            var throttle = new ReassignmentThrottle(bytes, services.clock()::nanoTime);
-            ticks.every(ALLOWANCE_MILLIS, () -> followers.allow(throttle));
-        });
-        ticks.every(LINK_TICK_MILLIS, () -> services.links().tick(services.nowMillis()));
     }
 
     private void reportRecovery() {
@@ -201,19 +174,6 @@ public final class Partitions implements AutoCloseable {
                 "{} partitions are open after {} ms",
                 state.partitions(),
                 state.elapsed().toMillis());
-    }
-
-    private void noteWatermarks(Path folder) {
-        try {
-            Map<TopicPartition, Supplier<PartitionView>> views = new HashMap<>();
-            hosted.all().forEach(host -> views.put(host.assignment().id(), host::view));
-            watermarks.write(folder, views);
-        } catch (IOException e) {
-            // Its timer's thread is interrupted when all is being closed; then they are noted once more.
-            if (!hosted.isClosing()) {
-                failures.failed(folder, e);
-            }
-        }
     }
 
     /// The streams from brokers that follow what this one leads.
@@ -495,10 +455,7 @@ public final class Partitions implements AutoCloseable {
             return;
         }
         hosted.startClosing();
-        // What it has not deleted yet is deleted when the logs are opened again.
-        janitor.stop();
-        noting.forEach(Execution.Timer::stop);
-        ticks.stop();
+        periodic.stop();
         awaitQuiet();
         followers.close();
         services.links().close();
@@ -507,7 +464,7 @@ public final class Partitions implements AutoCloseable {
         if (!hosted.ids().isEmpty()) {
             watermarks.keepOnly(hosted.ids());
         }
-        directories.online().forEach(this::noteWatermarks);
+        periodic.noteAllWatermarks();
         List<CompletableFuture<Optional<PartitionLog>>> released = new ArrayList<>();
         for (var host : hosted.all()) {
             unclean |= host.view() instanceof PartitionView.Failed;

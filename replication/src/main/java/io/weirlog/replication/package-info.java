@@ -7,6 +7,7 @@
 ///
 /// ```
 /// Partitions     ─► PartitionLogs, LocalLeaders, HostedPartitions ─► PartitionHost ─► Shard ─► Execution
+/// Partitions     ─► PeriodicTasks ─► HostedPartitions
 /// PartitionHost  ─► AppendTurn, LogUpkeep, Outages ─► RoleKeeper ─► LeaderRole, FollowerRole
 /// all but roles  ─► ReplicaLog ─► LogSyncer ─► DiskSyncs
 /// the keepers    ─► KeeperHost: what AppendTurn to ReplicaLog may ask of the partition; PartitionHost answers

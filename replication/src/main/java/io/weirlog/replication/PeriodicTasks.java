@@ -1,0 +1,97 @@
+package io.weirlog.replication;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.link.FollowerStreams;
+import io.weirlog.replication.link.ReassignmentThrottle;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// The recurring work for a broker's partitions, and the timer that runs each task: retention, checkpoints of
+/// the high watermarks, and the ticks of partitions and streams.
+final class PeriodicTasks {
+    private static final long LINK_TICK_MILLIS = 100;
+    private static final long TICK_MILLIS = 500;
+    private static final long ALLOWANCE_MILLIS = 50;
+
+    private final Execution.Timer janitor;
+    /// Note the watermarks of a data directory each.
+    private final List<Execution.Timer> noting = new ArrayList<>();
+    /// For what must not wait for a disk: a leader whose streams are silent for some seconds is taken for dead.
+    private final Execution.Timer ticks;
+
+    private final HostedPartitions hosted;
+    private final DataDirectories directories;
+    private final DirectoryFailures failures;
+    private final HostServices services;
+    private final FollowerStreams followers;
+
+    /// The objects that the tasks work on.
+    record Parts(
+            HostedPartitions hosted,
+            DataDirectories directories,
+            DirectoryFailures failures,
+            HostServices services,
+            FollowerStreams followers) {}
+
+    /// The logs also use `janitor`, and the streams `ticks`. [#stop] ends their tasks too.
+    PeriodicTasks(Execution.Timer janitor, Execution.Timer ticks, Parts parts) {
+        this.janitor = janitor;
+        this.ticks = ticks;
+        this.hosted = parts.hosted();
+        this.directories = parts.directories();
+        this.failures = parts.failures();
+        this.services = parts.services();
+        this.followers = parts.followers();
+    }
+
+    /// @param reportRecovery logs the progress of recovery, on the janitor's thread
+    void start(PartitionsConfig config, Execution execution, Runnable reportRecovery) {
+        janitor.every(
+                config.retentionInterval().toMillis(),
+                () -> hosted.tellAll(host -> host.upkeep().applyRetention()));
+        for (var folder : directories.online()) {
+            // Each by itself: others must not wait for a disk that gives no answer.
+            var timer = execution.timer();
+            noting.add(timer);
+            timer.every(config.watermarkCheckpointInterval().toMillis(), () -> noteWatermarks(folder));
+        }
+        janitor.every(TICK_MILLIS, reportRecovery);
+        ticks.every(TICK_MILLIS, () -> hosted.tick(services::nowMillis));
+        ticks.every(TICK_MILLIS, followers::tick);
+        config.reassignmentBytesPerSecond().ifPresent(bytes -> {
+            var throttle = new ReassignmentThrottle(bytes, services.clock()::nanoTime);
+            ticks.every(ALLOWANCE_MILLIS, () -> followers.allow(throttle));
+        });
+        ticks.every(LINK_TICK_MILLIS, () -> services.links().tick(services.nowMillis()));
+    }
+
+    /// Writes the checkpoints of all working data directories on the caller's thread, even after [#stop].
+    void noteAllWatermarks() {
+        directories.online().forEach(this::noteWatermarks);
+    }
+
+    private void noteWatermarks(Path folder) {
+        try {
+            Map<TopicPartition, Supplier<PartitionView>> views = new HashMap<>();
+            hosted.all().forEach(host -> views.put(host.assignment().id(), host::view));
+            services.watermarks().write(folder, views);
+        } catch (IOException e) {
+            // Its timer's thread is interrupted when all is being closed; then they are noted once more.
+            if (!hosted.isClosing()) {
+                failures.failed(folder, e);
+            }
+        }
+    }
+
+    void stop() {
+        // What it has not deleted yet is deleted when the logs are opened again.
+        janitor.stop();
+        noting.forEach(Execution.Timer::stop);
+        ticks.stop();
+    }
+}
