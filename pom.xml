@@ -272,4 +272,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For a build that is only run. With maven.test.skip the test jars that modules depend on would be missing. -->
+      <id>without-tests</id>
+      <properties><skipTests>true</skipTests></properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution><id>default-testCompile</id><configuration><skip>true</skip></configuration></execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+  </profiles>
 </project>
