@@ -84,8 +84,9 @@ final class LogTruncator {
             syncer.exclusively(() -> LogStartFile.write(context.storage(), context.directory(), start.value()));
         }
         producers.clear();
-        cut(new Cut(0, 0, base), Math.min(base, start.value()), EpochHistory.EMPTY);
+        // No sync in between: it would note an offset that the moved log does not reach.
         syncer.exclusively(() -> {
+            cut(new Cut(0, 0, base), Math.min(base, start.value()), EpochHistory.EMPTY);
             // At no time the log start may be before the first segment: that would look as if one were lost.
             if (start.value() >= base && !isNotedFirst) {
                 LogStartFile.write(context.storage(), context.directory(), start.value());
