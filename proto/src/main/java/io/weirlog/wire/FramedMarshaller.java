@@ -14,8 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Marshals [Framed] messages: out, payloads are drained from where they lie; in, they stay in network memory when it
-/// is in one piece, and are gathered into one buffer by a single copy when it is not.
+/// is in one piece, and are gathered into one buffer by a single copy when it is not. Small messages are always
+/// copied.
 public final class FramedMarshaller<M extends MessageLite> implements Marshaller<Framed<M>> {
+    /// A message that stays in network memory keeps all that was read with it, up to a frame of 256 KiB, but memory
+    /// bounds count only the message.
+    private static final int KEPT_BYTES_MIN = 16 << 10;
+
     private final FramedLayout<M> layout;
     private final BufferSource buffers;
 
@@ -84,7 +89,7 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
             return new BufferSource.Lease(ByteBuffer.wrap(stream.readAllBytes()), () -> {});
         }
         var length = stream.available();
-        if (stream instanceof HasByteBuffer source && source.byteBufferSupported() && length > 0) {
+        if (stream instanceof HasByteBuffer source && source.byteBufferSupported() && length >= KEPT_BYTES_MIN) {
             var first = source.getByteBuffer();
             if (first != null && first.remaining() == length && stream instanceof Detachable detachable) {
                 return detached(detachable);

@@ -2,11 +2,15 @@ package io.weirlog.wire;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Detachable;
 import io.grpc.Drainable;
+import io.grpc.HasByteBuffer;
+import io.grpc.KnownLength;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.FetchResponse;
@@ -19,6 +23,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -97,6 +102,50 @@ class FramedMarshallerTest {
         assertEquals(
                 message,
                 dataPlane.produce().parseRequest(new ByteArrayInputStream(wire)).message());
+    }
+
+    @Test
+    void onlyALargeMessageKeepsTheMemoryThatItCameIn() {
+        assertFalse(keepsNetworkMemory(100));
+        assertFalse(keepsNetworkMemory(16_000));
+        assertTrue(keepsNetworkMemory(17_000));
+    }
+
+    private boolean keepsNetworkMemory(int payloadBytes) {
+        var payload = randomBytes(payloadBytes);
+        var wire = AppendRequest.newBuilder()
+                .setBatch(ByteString.copyFrom(payload.duplicate()))
+                .build()
+                .toByteArray();
+        try (var framed = dataPlane.append().parseRequest(new NetworkMemory(wire))) {
+            var received = ((ReceivedPayload) framed.payload()).buffer();
+            assertEquals(payload, received);
+            Arrays.fill(wire, (byte) 0);
+            return !payload.equals(received);
+        }
+    }
+
+    /// A message in one piece, as gRPC's transport offers it.
+    private static final class NetworkMemory extends ByteArrayInputStream
+            implements KnownLength, HasByteBuffer, Detachable {
+        NetworkMemory(byte[] wire) {
+            super(wire);
+        }
+
+        @Override
+        public boolean byteBufferSupported() {
+            return true;
+        }
+
+        @Override
+        public ByteBuffer getByteBuffer() {
+            return ByteBuffer.wrap(buf, pos, count - pos).slice();
+        }
+
+        @Override
+        public InputStream detach() {
+            return this;
+        }
     }
 
     @Test
