@@ -63,6 +63,9 @@ public interface Execution {
         /// Something has come. Cheap while the owner is busy; for any thread.
         void wake();
 
+        /// As [#wake], for long work: the calling thread does not take the turn for it.
+        void wakeOwnThread();
+
         /// Waits for a task that was handed to this owner. Not for the owner itself.
         void await(CompletableFuture<?> task) throws InterruptedException, ExecutionException;
 

@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
 /// bounded inbox. Control tasks have their own, unbounded by type but not in fact: each partition has at most one sync
 /// under way, and roles change only by metadata.
 final class Shard implements Execution.Turns, AutoCloseable {
+    /// Writing a batch of this size takes longer than waking a thread. The thread that brings it can receive and
+    /// check the next one meanwhile, so one connection uses several processors.
+    static final int LARGE_BATCH_BYTES = 64 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
     private static final int APPENDS_A_TURN_MAX = 1024;
     private static final long TICK_NANOS = Duration.ofMillis(TICK_MILLIS).toNanos();
@@ -90,10 +94,16 @@ final class Shard implements Execution.Turns, AutoCloseable {
 
     /// Hands an append to its owner; false if the inbox is full or the shard is closing.
     boolean offer(Member member, AppendCommand command) {
+        // Once it is in the inbox, a turn may close the batch.
+        var isLarge = command.batch().length() >= LARGE_BATCH_BYTES;
         if (closing || !inbox.offer(new Request(member, command))) {
             return false;
         }
-        owner.wake();
+        if (isLarge) {
+            owner.wakeOwnThread();
+        } else {
+            owner.wake();
+        }
         return true;
     }
 

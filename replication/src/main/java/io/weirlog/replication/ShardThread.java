@@ -33,6 +33,8 @@ final class ShardThread implements Execution.Owner, Handover.Task {
     private volatile boolean parked;
     private volatile boolean closing;
     private volatile boolean dead;
+    /// Of the own thread's last attempt.
+    private boolean tookTurn;
 
     /// @param handsOver whether others may take turns
     ShardThread(int number, Execution.Turns turns, boolean handsOver) {
@@ -46,6 +48,11 @@ final class ShardThread implements Execution.Owner, Handover.Task {
         if (!handsOver || !Handover.takeOnce(this)) {
             elsewhere();
         }
+    }
+
+    @Override
+    public void wakeOwnThread() {
+        elsewhere();
     }
 
     @Override
@@ -90,12 +97,30 @@ final class ShardThread implements Execution.Owner, Handover.Task {
     private void run() {
         int idleTicks = 0;
         while (!dead && (!closing || !turns.isEmpty() || !taken.compareAndSet(false, true))) {
-            if (turn() && !turns.isEmpty()) {
+            if (ownTurn() && !turns.isEmpty()) {
                 continue;
             }
             idleTicks = hasDeadlines ? 0 : idleTicks + 1;
             park(idleTicks < IDLE_TICKS_MAX);
         }
+    }
+
+    /// Also does what follows from the turn, as other threads do: the written batches are still in this processor's
+    /// cache when they are read for the followers.
+    private boolean ownTurn() {
+        if (!handsOver) {
+            return turn();
+        }
+        try {
+            Handover.within(() -> tookTurn = turn());
+        } catch (RuntimeException | Error e) {
+            // The turn itself throws nothing, and its partitions still need this thread.
+            LOG.error(
+                    "a task that followed a turn of {} failed",
+                    Thread.currentThread().getName(),
+                    e);
+        }
+        return tookTurn;
     }
 
     private void park(boolean tick) {

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.wire.ReceivedPayload;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -29,6 +32,90 @@ class ShardTest {
             assertEquals(
                     deaths.get(20, TimeUnit.SECONDS),
                     waiting.get(5, TimeUnit.SECONDS).getCause());
+        }
+    }
+
+    @Test
+    void aLargeBatchIsLeftToTheShardsThread() throws Exception {
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+            // Several times: a thread that has just started takes any batch.
+            for (var i = 0; i < 100; i++) {
+                assertEquals(
+                        "weirlog-shard-0",
+                        writer(shard, Shard.LARGE_BATCH_BYTES).getName());
+            }
+        }
+    }
+
+    @Test
+    void aSmallBatchIsWrittenByTheThreadThatBringsIt() throws Exception {
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+            var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+            // The shard's thread takes it if it happens to be awake.
+            while (!writer(shard, Shard.LARGE_BATCH_BYTES - 1).equals(Thread.currentThread())) {
+                assertTrue(System.nanoTime() - deadlineNanos < 0, "the shard's thread wrote them all");
+            }
+        }
+    }
+
+    @Test
+    void theShardsThreadOutlivesAFailureBehindItsTurn() throws Exception {
+        var failed = new CountDownLatch(1);
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+            shard.execute(() -> Handover.afterwards(() -> {
+                failed.countDown();
+                throw new OutOfMemoryError("as the test wants it");
+            }));
+            awaitQuietly(failed);
+            assertEquals(
+                    "weirlog-shard-0", writer(shard, Shard.LARGE_BATCH_BYTES).getName());
+        }
+    }
+
+    /// Offers a batch as a network thread does.
+    private static Thread writer(Shard shard, int batchBytes) throws Exception {
+        var partition = new Written(new CompletableFuture<>());
+        var batch = ReceivedPayload.of(ByteBuffer.allocate(batchBytes), () -> {});
+        var command = new AppendCommand(batch, 1, Acks.ALL, Optional.empty(), Long.MAX_VALUE, _ -> {});
+        Handover.within(() -> assertTrue(shard.offer(partition, command)));
+        return partition.by().get(20, TimeUnit.SECONDS);
+    }
+
+    private record Written(CompletableFuture<Thread> by) implements Shard.Member {
+        @Override
+        public String name() {
+            return "written-0";
+        }
+
+        @Override
+        public void wake() {}
+
+        @Override
+        public void collect(AppendCommand command) {
+            command.batch().close();
+        }
+
+        @Override
+        public void endTurn() {
+            by.complete(Thread.currentThread());
+        }
+
+        @Override
+        public boolean hasWaiters() {
+            return false;
+        }
+
+        @Override
+        public void expire(long nowNanos) {}
+
+        @Override
+        public void stop(String message) {
+            by.completeExceptionally(new IllegalStateException(message));
+        }
+
+        @Override
+        public void pageUnreadable(InternalError failure) {
+            by.completeExceptionally(failure);
         }
     }
 

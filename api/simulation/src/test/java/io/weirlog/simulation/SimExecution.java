@@ -52,6 +52,11 @@ final class SimExecution implements Execution {
             }
         }
 
+        @Override
+        public void wakeOwnThread() {
+            wake();
+        }
+
         private void take() {
             try {
                 turns.turn();
