@@ -4,9 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.core.FollowerMessage;
+import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.core.ReplicationStream;
+import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.link.FollowerStream;
+import io.weirlog.replication.link.FollowerStreams;
+import io.weirlog.replication.link.FreshBatches;
+import io.weirlog.replication.link.Outbound;
+import io.weirlog.replication.link.ToFollower;
 import io.weirlog.wire.ReceivedPayload;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -69,6 +84,76 @@ class ShardTest {
             awaitQuietly(failed);
             assertEquals(
                     "weirlog-shard-0", writer(shard, Shard.LARGE_BATCH_BYTES).getName());
+        }
+    }
+
+    /// Other shards may fill a stream as fast as it sends, and a large batch waits for the shard's own thread.
+    @Test
+    void aBusyStreamDoesNotKeepTheShardsThread() throws Exception {
+        var pool = ThreadedExecution.HANDING_OVER.pool(Execution.Job.STREAM, 1);
+        var busy = new BusyStream(pool);
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+            try {
+                shard.execute(busy::feed);
+                awaitQuietly(busy.sends);
+                assertEquals(
+                        "weirlog-shard-0",
+                        writer(shard, Shard.LARGE_BATCH_BYTES).getName());
+            } finally {
+                busy.isFed = false;
+            }
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    /// A stream to a follower that gets a new message during each send.
+    private static final class BusyStream implements Outbound<ToFollower> {
+        private static final TopicPartition PARTITION = new TopicPartition(new TopicId(new UUID(1, 2)), 0);
+
+        private final CountDownLatch sends = new CountDownLatch(1);
+        private final FollowerStream stream;
+        private volatile boolean isFed = true;
+
+        BusyStream(Execution.Pool pool) {
+            var threads = new FollowerStream.Threads(pool::executeSoon, pool, (_, _) -> {});
+            var limits = new ReplicationStream.Limits(1 << 20, 1 << 20, false);
+            stream = new FollowerStreams(new NoLeaders(), limits, threads, () -> 0).accept(new BrokerId(2), this);
+        }
+
+        void feed() {
+            stream.answer(
+                    PARTITION, new LeaderMessage.Refused(new StreamSession(1), LeaderMessage.Reason.NOT_LEADER, "no"));
+        }
+
+        @Override
+        public void send(List<ToFollower> messages) {
+            sends.countDown();
+            if (isFed) {
+                feed();
+            }
+        }
+
+        @Override
+        public void close(String why) {}
+    }
+
+    private static final class NoLeaders implements FollowerStream.Leaders {
+        @Override
+        public boolean said(FollowerStream stream, TopicPartition partition, FollowerMessage message) {
+            return false;
+        }
+
+        @Override
+        public void gone(FollowerStream stream) {}
+
+        @Override
+        public void violated(FollowerStream stream) {}
+
+        @Override
+        public Optional<FollowerStream.Read> read(
+                TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh) {
+            return Optional.empty();
         }
     }
 

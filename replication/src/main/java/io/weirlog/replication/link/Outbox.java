@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /// other messages answer something that the other side has said, which it does only as fast as it is read.
 final class Outbox<M> {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+    /// The quick executor may borrow a shard's thread. Its partitions wait meanwhile, and other shards could
+    /// keep the run going for ever.
+    private static final int QUICK_ROUNDS_MAX = 8;
 
     private final Executor quick;
     private final Executor patient;
@@ -40,7 +43,7 @@ final class Outbox<M> {
         this(executor, executor, () -> false, work);
     }
 
-    /// @param patient does the work while it may block, and takes over a run that `quick` has begun
+    /// @param patient does the work while it may block, and takes over a long or blocking run from `quick`
     /// @param mayBlock must be true before a message is put in whose work may block
     /// @param work may throw only where it cannot go on: what it was given is lost then
     Outbox(Executor quick, Executor patient, BooleanSupplier mayBlock, Consumer<List<M>> work) {
@@ -126,8 +129,12 @@ final class Outbox<M> {
     }
 
     private void drain(List<M> first, boolean isPatient) {
+        // With only one executor, a run that is handed over could come back to this thread.
+        var mayHandOver = !isPatient && !patient.equals(quick);
+        var rounds = 0;
         for (var messages = first; !messages.isEmpty(); messages = take()) {
-            if (!isPatient && mayBlock.getAsBoolean() && handOver(messages)) {
+            rounds++;
+            if (mayHandOver && (rounds > QUICK_ROUNDS_MAX || mayBlock.getAsBoolean()) && handOver(messages)) {
                 return;
             }
             try {
