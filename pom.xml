@@ -95,6 +95,8 @@
     <!-- More options for the virtual machine of one module's tests. -->
     <!-- Tests that wait more than they compute end before the second compiler pays off: it would take half their time. -->
     <weirlog.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</weirlog.test.jvm>
+    <!-- For tests that compute: with less inlining the second compiler takes half the time. -->
+    <weirlog.test.inlining>-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000</weirlog.test.inlining>
   </properties>
 
   <dependencyManagement>
@@ -196,6 +198,7 @@
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
             </compilerArgs>
+            <!-- Each compilation loads these again, so the JVM's second compiler never pays off: .mvn/jvm.config has it off. -->
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
               <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>

@@ -12,7 +12,7 @@
   <artifactId>weirlog-log-engine</artifactId>
   <name>Weirlog :: log-engine</name>
 
-  <properties><weirlog.test.forks>2</weirlog.test.forks><weirlog.test.jvm>-XX:+UseSerialGC</weirlog.test.jvm></properties>
+  <properties><weirlog.test.forks>2</weirlog.test.forks><weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm></properties>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>

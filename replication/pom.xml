@@ -12,7 +12,7 @@
   <artifactId>weirlog-replication</artifactId>
   <name>Weirlog :: replication</name>
 
-  <properties><weirlog.test.forks>3</weirlog.test.forks><weirlog.test.jvm>-XX:+UseSerialGC</weirlog.test.jvm></properties>
+  <properties><weirlog.test.forks>3</weirlog.test.forks><weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm></properties>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>

@@ -107,6 +107,7 @@ class ExamplesTest {
 
     private static String withJava17(String maven, Path repository) {
         return "for jdk in /usr/lib/jvm/*17*; do [ ! -x $jdk/bin/javac ] || export JAVA_HOME=$jdk; done; "
+                + "export MAVEN_OPTS=\"-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}\"; "
                 + maven.replace("mvn ", "mvn -Dmaven.repo.local=" + repository + " ");
     }
 
