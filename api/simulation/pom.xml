@@ -15,7 +15,7 @@
 
   <properties>
     <!-- A tenth less CPU for the same seeds. -->
-    <weirlog.test.jvm>-XX:+UseParallelGC</weirlog.test.jvm>
+    <weirlog.test.jvm>-XX:+UseParallelGC ${weirlog.test.inlining}</weirlog.test.jvm>
   </properties>
 
   <dependencies>
@@ -25,4 +25,22 @@
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- For .ci/simulate. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>list-the-jars</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/class-path</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -32,6 +32,12 @@ class SimTest {
         record Failed(long seed, String what) implements Outcome {}
     }
 
+    /// Both sweeps without Maven, for `.ci/simulate`.
+    void main() throws Exception {
+        nothingIsLostAndTheClusterComesToRest();
+        transactionsAndGroupsWorkTogether();
+    }
+
     @Test
     void nothingIsLostAndTheClusterComesToRest() throws Exception {
         var only = Long.getLong("weirlog.sim.seed");
