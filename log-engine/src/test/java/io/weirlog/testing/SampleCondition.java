@@ -1,6 +1,8 @@
 package io.weirlog.testing;
 
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -10,17 +12,20 @@ import org.junit.platform.commons.support.AnnotationSupport;
 final class SampleCondition implements ExecutionCondition {
     private static final String SAMPLE = System.getProperty("weirlog.sample", "");
     private static final long UNTIL_SECONDS = Long.getLong("weirlog.sample.until", Long.MAX_VALUE);
+    /// A test that started in time and failed is repeated after all others, however late that is.
+    private static final Set<String> IN_TIME = ConcurrentHashMap.newKeySet();
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        var late = Instant.now().getEpochSecond() > UNTIL_SECONDS;
+        var over = Instant.now().getEpochSecond() > UNTIL_SECONDS;
         return AnnotationSupport.findAnnotation(context.getElement(), Sampled.class)
-                .map(sampled -> decide(context.getUniqueId(), sampled.value(), SAMPLE, late))
+                .map(sampled -> decide(context.getUniqueId(), sampled.value(), SAMPLE, over))
                 .orElse(ConditionEvaluationResult.enabled("it is in each run"));
     }
 
     /// @param samples so many of them have the test once
-    static ConditionEvaluationResult decide(String name, int samples, String sample, boolean late) {
+    /// @param over whether the time for the sample has passed
+    static ConditionEvaluationResult decide(String name, int samples, String sample, boolean over) {
         if (sample.equals("all")) {
             return ConditionEvaluationResult.enabled("all are taken");
         }
@@ -32,8 +37,10 @@ final class SampleCondition implements ExecutionCondition {
         if (Math.floorMod(Long.parseLong(sample), samples) != place) {
             return ConditionEvaluationResult.disabled("another sample has it: -Dweirlog.sample=" + place + ", or =all");
         }
-        return late
-                ? ConditionEvaluationResult.disabled("this sample has it, but the time for the sample is over")
-                : ConditionEvaluationResult.enabled("it is one of this sample");
+        if (over && !IN_TIME.contains(name)) {
+            return ConditionEvaluationResult.disabled("this sample has it, but the time for the sample is over");
+        }
+        IN_TIME.add(name);
+        return ConditionEvaluationResult.enabled("it is one of this sample");
     }
 }

@@ -17,7 +17,13 @@ class SampleConditionTest {
 
     @Test
     void noSampleHasItOnceTheTimeIsOver() {
-        assertEquals(0, samplesWith("a", true));
+        assertEquals(0, samplesWith("late", true));
+    }
+
+    @Test
+    void oneThatStartedInTimeMayBeRepeated() {
+        assertEquals(1, samplesWith("repeated", false));
+        assertEquals(1, samplesWith("repeated", true));
     }
 
     @Test
@@ -30,9 +36,9 @@ class SampleConditionTest {
         assertTrue(SampleCondition.decide("a", 3, "", false).isDisabled());
     }
 
-    private static long samplesWith(String name, boolean late) {
+    private static long samplesWith(String name, boolean over) {
         return IntStream.range(100, 103)
-                .mapToObj(sample -> SampleCondition.decide(name, 3, Integer.toString(sample), late))
+                .mapToObj(sample -> SampleCondition.decide(name, 3, Integer.toString(sample), over))
                 .filter(result -> !result.isDisabled())
                 .count();
     }
