@@ -1,43 +1,12 @@
 package io.weirlog.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /// Runs the cluster under as many seeds as asked for: `./check sim --seeds N`, or one of them with all that
 /// happens: `./check sim --seed S`.
 class SimTest {
-    private static final int SEEDS = Integer.getInteger("weirlog.sim.seeds", 2_000);
-    private static final int SEEDS_WITH_BOTH = Integer.getInteger("weirlog.sim.seeds", 200);
-    private static final long FIRST = Long.getLong("weirlog.sim.first", 1);
-    private static final int TRACES_MAX = 10;
-    private static final Path TRACES = Path.of("target", "simulation");
-
-    /// What became of one seed.
-    private sealed interface Outcome {
-        record AtRest(ClusterSim.Result result) implements Outcome {}
-
-        record Failed(long seed, String what) implements Outcome {}
-    }
-
-    /// Both sweeps without Maven, for `.ci/simulate`.
-    void main() throws Exception {
-        nothingIsLostAndTheClusterComesToRest();
-        transactionsAndGroupsWorkTogether();
-    }
-
     @Test
     void nothingIsLostAndTheClusterComesToRest() throws Exception {
         var only = Long.getLong("weirlog.sim.seed");
@@ -46,123 +15,12 @@ class SimTest {
             new ClusterSim(only, new SimSwitches(), Optional.of(System.out)).run();
             return;
         }
-        sweep(LongStream.range(FIRST, FIRST + SEEDS).toArray());
+        Sweeps.ofFirstSeeds();
     }
 
-    /// Only one seed in fifteen has both.
     @Test
     @DisabledIfSystemProperty(named = "weirlog.sim.seed", matches = ".*", disabledReason = "one seed is replayed")
     void transactionsAndGroupsWorkTogether() throws Exception {
-        var seeds = LongStream.iterate(FIRST, seed -> seed + 1)
-                .filter(SimTest::hasTransactionsAndGroups)
-                .limit(SEEDS_WITH_BOTH)
-                .toArray();
-        var outcomes = sweep(seeds);
-        System.out.printf(
-                "%d seeds with transactions and groups: %d transactions committed, %d aborted%n",
-                seeds.length,
-                times("transaction ended: COMMIT", outcomes),
-                times("transaction ended: ABORT", outcomes));
-    }
-
-    private static boolean hasTransactionsAndGroups(long seed) {
-        var plan = SimPlan.of(seed);
-        return plan.transactions() && plan.groups();
-    }
-
-    private static long times(String what, List<Outcome> outcomes) {
-        return outcomes.stream()
-                .mapToLong(outcome -> outcome instanceof Outcome.AtRest(var result)
-                        ? result.coverage().getOrDefault(what, 0L)
-                        : 0)
-                .sum();
-    }
-
-    /// Fails if a seed does.
-    private static List<Outcome> sweep(long[] seeds) throws IOException {
-        var started = System.nanoTime();
-        var outcomes =
-                LongStream.of(seeds).parallel().mapToObj(SimTest::outcome).toList();
-        report(outcomes, (System.nanoTime() - started) / 1e9);
-        var failures = outcomes.stream()
-                .flatMap(outcome -> outcome instanceof Outcome.Failed failed ? Stream.of(failed) : Stream.empty())
-                .toList();
-        failures.forEach(failed ->
-                System.out.printf("seed %d (again: ./check sim --seed %1$d): %s%n", failed.seed(), failed.what()));
-        trace(failures);
-        assertEquals(0, failures.size(), "seeds failed, see above; traces of the first are in " + TRACES);
-        return outcomes;
-    }
-
-    private static Outcome outcome(long seed) {
-        try {
-            var result = run(seed);
-            if (seed % 100 == 0) {
-                assertEquals(result.traceHash(), run(seed).traceHash(), "the second run differs");
-            }
-            return new Outcome.AtRest(result);
-        } catch (RuntimeException | Error e) {
-            return new Outcome.Failed(seed, e + at(e));
-        }
-    }
-
-    private static String at(Throwable e) {
-        return e instanceof ClusterOracle.Violation || e.getStackTrace().length == 0
-                ? ""
-                : " at " + List.of(e.getStackTrace()).subList(0, Math.min(40, e.getStackTrace().length));
-    }
-
-    private static ClusterSim.Result run(long seed) {
-        return new ClusterSim(seed, new SimSwitches(), Optional.empty()).run();
-    }
-
-    /// What happened in some of the runs that failed, one of each kind.
-    private static void trace(List<Outcome.Failed> failures) throws IOException {
-        if (failures.isEmpty()) {
-            return;
-        }
-        Files.createDirectories(TRACES);
-        LoggedErrors.logEverything();
-        var kinds = new LinkedHashMap<String, Outcome.Failed>();
-        failures.forEach(failed -> kinds.putIfAbsent(kindOf(failed.what()), failed));
-        for (var failed : kinds.values().stream().limit(TRACES_MAX).toList()) {
-            var file = TRACES.resolve("seed-" + failed.seed() + ".txt");
-            try (var out = new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8)) {
-                try {
-                    new ClusterSim(failed.seed(), new SimSwitches(), Optional.of(out)).run();
-                    out.println("it passed this time");
-                } catch (RuntimeException | Error e) {
-                    out.println(e + at(e));
-                }
-            }
-        }
-    }
-
-    /// Messages of one fault begin alike but for the numbers.
-    private static String kindOf(String message) {
-        var kind = message.replaceAll("[0-9]+", "");
-        return kind.substring(0, Math.min(90, kind.length()));
-    }
-
-    private static void report(List<Outcome> outcomes, double seconds) {
-        var coverage = new TreeMap<String, Long>();
-        var events = 0L;
-        var virtualMicros = 0L;
-        var hash = 0L;
-        var commandsMax = 0;
-        for (var outcome : outcomes) {
-            if (outcome instanceof Outcome.AtRest(var result)) {
-                events += result.events();
-                virtualMicros += result.virtualMicros();
-                hash = 31 * hash + result.traceHash();
-                commandsMax = Math.max(commandsMax, result.commandsMax());
-                result.coverage().forEach((what, times) -> coverage.merge(what, times, Long::sum));
-            }
-        }
-        System.out.printf(
-                "%d seeds, %.1f simulated hours, %d events in %.1f s; traces %016x%n",
-                outcomes.size(), virtualMicros / 3.6e9, events, seconds, hash);
-        System.out.printf("%10d commands to the controller within a second, at most%n", commandsMax);
-        coverage.forEach((what, times) -> System.out.printf("%10d %s%n", times, what));
+        Sweeps.withTransactionsAndGroups();
     }
 }
