@@ -3,6 +3,7 @@ package io.weirlog.server.node;
 import io.grpc.Channel;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.weirlog.metadata.BrokerImage;
 import io.weirlog.metadata.Endpoint;
 import io.weirlog.replication.Partitions;
 import io.weirlog.server.Broker;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class NodeBroker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBroker.class);
     private static final Duration IN_SERVICE_REPORT_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration UNFENCED_WAIT_MAX = Duration.ofSeconds(5);
     private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
     /// Room in a message between brokers for everything that is not the batch.
     static final int ENVELOPE_BYTES = 64 * 1024;
@@ -170,7 +172,8 @@ final class NodeBroker implements AutoCloseable {
                 }
                 LOG.warn("waiting for the active controller to put this broker into service");
             }
-            // The answer may have come before the roles that it gave.
+            // The answer may have come before the metadata that say the same, and before the roles that they give.
+            awaitUnfencedInMetadata();
             awaitOpen(metadata.feed().image().index());
             services.serve();
             catchUp = new CatchUp(System.nanoTime());
@@ -179,6 +182,19 @@ final class NodeBroker implements AutoCloseable {
             throw new NodeStartException("interrupted while the broker was starting", e);
         } catch (IOException e) {
             throw new NodeStartException("cannot use " + cleanStop + ": " + e, e);
+        }
+    }
+
+    /// Gives up after a while: the broker may have been fenced again, and serves then as any fenced broker does.
+    private void awaitUnfencedInMetadata() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + UNFENCED_WAIT_MAX.toNanos();
+        var image = metadata.feed().image();
+        while (image.broker(config.nodeId()).filter(BrokerImage::fenced).isPresent()) {
+            var left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+            if (!left.isPositive() || !broker.awaitOpen(List.of(), image.index() + 1, left)) {
+                return;
+            }
+            image = metadata.feed().image();
         }
     }
 
