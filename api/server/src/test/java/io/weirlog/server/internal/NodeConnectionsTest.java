@@ -75,6 +75,8 @@ class NodeConnectionsTest {
         try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
             var stub = BrokerServiceGrpc.newBlockingStub(connections.channel(address));
             assertThrows(StatusRuntimeException.class, () -> stub.describeBroker(question));
+            // The call fails a moment before the channel tells its state.
+            await(() -> connections.channel(address).getState(false) == ConnectivityState.TRANSIENT_FAILURE);
             var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                     .addService(new Answering())
                     .build()
