@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// The conformance kit as a user runs it, with the drivers of all languages at once: good clients pass, bad ones fail
 /// in the rows where they are bad, and what is no driver is named and does not hold up the others.
-@Sampled(3)
+@Sampled(6)
 @Needs({Tool.PYTHON_GRPC, Tool.NODE_GRPC, Tool.CPP_GRPC})
 class ConformanceTest {
     private static final long DEADLINE_SECONDS = 300;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `weirlog dev --nodes 3` is a cluster: any of its nodes takes any change, and all of it outlives the process.
 @Tag("side-by-side")
-@Sampled(3)
+@Sampled(6)
 class DevClusterTest {
     private static final int NODES = 3;
 

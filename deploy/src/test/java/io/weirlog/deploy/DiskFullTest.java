@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A disk that fills up, or takes nothing any more, costs nothing but the appends that do not fit: a node on a small
 /// file system of its own.
-@Sampled(3)
+@Sampled(6)
 @Timeout(300)
 @Needs(Tool.MOUNTS)
 @Tag("side-by-side")

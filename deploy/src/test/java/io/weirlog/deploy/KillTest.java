@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What was acknowledged is there after the process was killed, in order, whatever it was doing.
-@Sampled(3)
+@Sampled(6)
 @Tag("side-by-side")
 class KillTest {
     private static final int RECORDS = 2_000_000;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("side-by-side")
 @Needs(Tool.MOUNTS)
-@Sampled(3)
+@Sampled(6)
 class MetadataDiskFullTest {
     private static final String TOPIC = "topic";
     private static final int FIRST = 1_000_000_000;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three `weirlog server` processes are one cluster, whichever of them is killed.
-@Sampled(3)
+@Sampled(6)
 @Tag("side-by-side")
 class ServersTest {
     private static final int NODES = 3;

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /// it without Maven.
 final class Sweeps {
     private static final int SEEDS = Integer.getInteger("weirlog.sim.seeds", 2_000);
-    private static final int SEEDS_WITH_BOTH = Integer.getInteger("weirlog.sim.seeds", 200);
+    private static final int SEEDS_WITH_BOTH =
+            Integer.getInteger("weirlog.sim.both", Integer.getInteger("weirlog.sim.seeds", 200));
     private static final long FIRST = Long.getLong("weirlog.sim.first", 1);
     private static final int TRACES_MAX = 10;
     private static final Path TRACES = Path.of("target", "simulation");

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `weirlog migrate` between a real Kafka and a real node, each in a process of its own. Kafka's clients read both
 /// and must see no difference.
-@Sampled(3)
+@Sampled(6)
 class MoveFromKafkaTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final long MOVE_SECONDS_MAX = 120;

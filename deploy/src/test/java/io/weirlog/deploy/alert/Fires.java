@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A test that makes a fault, after which these alerts must be told; before it, none may be.
 @Test
-@Sampled(3)
+@Sampled(6)
 @Tag("side-by-side")
 @ExtendWith(FiresExtension.class)
 @Target(ElementType.METHOD)

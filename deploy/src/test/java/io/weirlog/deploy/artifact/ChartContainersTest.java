@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// rights, probes, and what they do before they stop.
 @Timeout(600)
 @Needs(Tool.PODMAN)
-@Sampled(3)
+@Sampled(6)
 class ChartContainersTest {
     private static final int REPLICAS = 3;
     private static final int PARTITIONS = 6;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the pods of the chart run: each becomes the node that it should be, and leaves as it should.
-@Sampled(3)
+@Sampled(6)
 class ChartPodsTest {
     @TempDir
     private Path folder;

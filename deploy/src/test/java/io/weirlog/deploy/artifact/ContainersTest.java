@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The image in real containers, run by the very commands of the documentation: one node, and three on a network of
 /// theirs, through the loss of each of them.
-@Sampled(3)
+@Sampled(6)
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Needs(Tool.PODMAN)

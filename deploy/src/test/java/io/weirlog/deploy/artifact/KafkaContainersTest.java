@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The nodes of the compose file in containers: Kafka's clients reach all of them from this machine and from another
 /// container. Only the ports of this machine are others.
-@Sampled(3)
+@Sampled(6)
 @Timeout(600)
 @Needs(Tool.PODMAN)
 class KafkaContainersTest {

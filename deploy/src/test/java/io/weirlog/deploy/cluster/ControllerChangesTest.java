@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Controllers come, lose their disk and go as docs/controllers.md says, while topics are created all the time.
 @Timeout(300)
 @Needs(Tool.NETWORK_NAMESPACES)
-@Sampled(3)
+@Sampled(6)
 @Tag("side-by-side")
 class ControllerChangesTest {
     private static final int NODES = Integer.getInteger("weirlog.controllers", 3);

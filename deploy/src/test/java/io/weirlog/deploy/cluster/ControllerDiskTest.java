@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The active controller of three cannot write its log any more: it makes way, and the others go on.
-@Sampled(3)
+@Sampled(6)
 @Timeout(300)
 @Tag("side-by-side")
 @Needs(Tool.MOUNTS)

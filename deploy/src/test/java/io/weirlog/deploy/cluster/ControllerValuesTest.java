@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nodes are restarted from the last one down, each with the new list of controllers.
 @Timeout(900)
 @Tag("side-by-side")
-@Sampled(3)
+@Sampled(6)
 class ControllerValuesTest {
     private static final int BROKERS = 5;
     /// A node that only the changed values know.

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nor do those who come meanwhile. What needs a controller fails at once and names them.
 ///
 /// `-Dweirlog.controllers.away.seconds=600` keeps them away for longer, and takes three of them in place of one.
-@Sampled(3)
+@Sampled(6)
 @Timeout(1800)
 class ControllersAwayTest {
     private static final Duration AWAY = Duration.ofSeconds(Integer.getInteger("weirlog.controllers.away.seconds", 12));

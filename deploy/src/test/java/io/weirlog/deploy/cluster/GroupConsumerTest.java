@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// leader of what it reads, its group's coordinator and the broker that it is connected to are killed in turn. It
 /// prints every acknowledged record, each partition in order, and twice only what it had not committed when its stream
 /// broke.
-@Sampled(3)
+@Sampled(6)
 @Needs(Tool.PYTHON_GRPC)
 @Tag("side-by-side")
 class GroupConsumerTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// end of what it reads, and is sent every record once.
 ///
 /// `-Dweirlog.leader.moves=2000` moves them more often.
-@Sampled(3)
+@Sampled(6)
 class LeaderMovesTest {
     private static final String TOPIC = "moving";
     private static final int NODES = 3;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A broker is paused (SIGSTOP), others go on without it, and it wakes with requests waiting that it would judge by
 /// its old state. It says nothing final that is not true.
-@Sampled(3)
+@Sampled(6)
 class PausedBrokerTest {
     private static final String TOPIC = "paused";
     private static final int NODES = 3;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes on three hosts keep the metadata, which change all the time through each of them, while one
 /// controller is cut off, stands still, or finds the end of its log torn. At the end all that was acknowledged is true
 /// on each node, and all have the same metadata.
-@Sampled(3)
+@Sampled(6)
 @Timeout(240)
 @Needs(Tool.NETWORK_NAMESPACES)
 class QuorumFaultsTest {

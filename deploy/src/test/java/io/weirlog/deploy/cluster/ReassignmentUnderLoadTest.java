@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// at its offset, and the replicas the same byte for byte.
 ///
 /// The normal run moves 48 MiB; `-Dweirlog.reassign.bytes=5368709120` moves 5 GiB.
-@Sampled(3)
+@Sampled(6)
 class ReassignmentUnderLoadTest {
     private static final String TOPIC = "large";
     private static final int PARTITIONS = 4;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// disk; [VoterRestartsTest] loses controllers too.
 ///
 /// The normal run plays a few cases; `-Dweirlog.restarts=all` plays all of them.
-@Sampled(3)
+@Sampled(6)
 @Timeout(3600)
 class RestartChoicesTest {
     private static final int CONTROLLER = 4;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three nodes, each a controller and a broker, are killed at once. If two come back with their disks, they soon
 /// lead all partitions and hold every acknowledged record. One alone must not serve, nor may two empty ones form a
 /// new cluster.
-@Sampled(3)
+@Sampled(6)
 @Timeout(300)
 class VoterRestartsTest {
     private static final Map<String, List<String>> WRITTEN = new LinkedHashMap<>();
