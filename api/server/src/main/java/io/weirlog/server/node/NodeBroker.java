@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.metadata.BrokerImage;
 import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.Partitions;
 import io.weirlog.server.Broker;
 import io.weirlog.server.NodeStartException;
@@ -175,6 +176,9 @@ final class NodeBroker implements AutoCloseable {
             // The answer may have come before the metadata that say the same, and before the roles that they give.
             awaitUnfencedInMetadata();
             awaitOpen(metadata.feed().image().index());
+            if (failure.isDone()) {
+                throw new NodeStartException("the broker failed before it served clients: " + failure.join());
+            }
             services.serve();
             catchUp = new CatchUp(System.nanoTime());
         } catch (InterruptedException e) {
@@ -185,17 +189,21 @@ final class NodeBroker implements AutoCloseable {
         }
     }
 
-    /// Gives up after a while: the broker may have been fenced again, and serves then as any fenced broker does.
+    /// Gives up after a while: the broker may have been fenced again. It serves then, but is not ready.
     private void awaitUnfencedInMetadata() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + UNFENCED_WAIT_MAX.toNanos();
         var image = metadata.feed().image();
-        while (image.broker(config.nodeId()).filter(BrokerImage::fenced).isPresent()) {
+        while (isFencedIn(image)) {
             var left = Duration.ofNanos(deadlineNanos - System.nanoTime());
             if (!left.isPositive() || !broker.awaitOpen(List.of(), image.index() + 1, left)) {
                 return;
             }
             image = metadata.feed().image();
         }
+    }
+
+    private boolean isFencedIn(MetadataImage image) {
+        return image.broker(config.nodeId()).filter(BrokerImage::fenced).isPresent();
     }
 
     private void awaitOpen(long index) throws NodeStartException, InterruptedException {
@@ -235,7 +243,7 @@ final class NodeBroker implements AutoCloseable {
                             ? "the broker registers and opens its partitions"
                             : "recovering " + recovery);
         }
-        if (!begun.inService()) {
+        if (!begun.inService() || isFencedIn(metadata.feed().image())) {
             return new Readiness.State.NotReady("the broker is out of service");
         }
         var catching = catchUp;
