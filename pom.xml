@@ -89,6 +89,9 @@
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
 
+    <!-- The tag of the tests that a run leaves out. ./check all sets it to one that no test has. -->
+    <weirlog.test.excluded>long</weirlog.test.excluded>
+    <weirlog.test-jar.phase>package</weirlog.test-jar.phase>
     <!-- How many processes share the test classes of a module: more where one class leaves processors idle. -->
     <weirlog.test.forks>1</weirlog.test.forks>
     <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dfile.encoding=UTF-8 ${weirlog.test.jvm}</argLine>
@@ -188,20 +191,6 @@
           <version>${compiler-plugin.version}</version>
           <configuration>
             <parameters>true</parameters>
-            <fork>false</fork>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-Werror</arg>
-              <arg>-Xlint:all,-processing,-serial,-options,-classfile,-this-escape,-path</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -212,6 +201,7 @@
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <forkCount>${weirlog.test.forks}</forkCount>
+            <excludedGroups>${weirlog.test.excluded}</excludedGroups>
             <!-- The long tests of whole nodes are in the upper packages: they begin first, so that none ends alone. -->
             <runOrder>alphabetical</runOrder>
           </configuration>
@@ -229,6 +219,20 @@
             <checkStaleness>true</checkStaleness>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>${spotless.version}</version>
+          <configuration>
+            <java>
+              <includes><include>src/**/*.java</include></includes>
+              <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
+              <removeUnusedImports/>
+              <trimTrailingWhitespace/>
+              <endWithNewline/>
+            </java>
+          </configuration>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>${dependency-plugin.version}</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>${jar-plugin.version}</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>${resources-plugin.version}</version></plugin>
@@ -239,6 +243,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${enforcer-plugin.version}</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <id>java-and-maven</id>
@@ -255,43 +260,96 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>${spotless.version}</version>
-        <configuration>
-          <java>
-            <includes><include>src/**/*.java</include></includes>
-            <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
-            <removeUnusedImports/>
-            <trimTrailingWhitespace/>
-            <endWithNewline/>
-          </java>
-        </configuration>
-        <executions>
-          <execution><id>format</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- For a build that is only run. With maven.test.skip the test jars that modules depend on would be missing. -->
-      <id>without-tests</id>
-      <properties><skipTests>true</skipTests></properties>
+      <!-- ./check lint. It has a folder of its own, so that classes of a plain build do not count as checked. -->
+      <id>lint</id>
       <build>
+        <directory>${project.basedir}/target/lint</directory>
         <pluginManagement>
           <plugins>
             <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
-              <executions>
-                <execution><id>default-testCompile</id><configuration><skip>true</skip></configuration></execution>
-              </executions>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <compilerArgs>
+                  <arg>-Werror</arg>
+                  <arg>-Xlint:all,-processing,-serial,-options,-classfile,-this-escape,-path</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/lint/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+              </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution><id>format</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The scripts of .ci start test classes and the simulator without Maven. -->
+      <id>class-paths</id>
+      <dependencies>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>write-the-class-path</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration><outputFile>${project.build.directory}/class-path</outputFile></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Maven would still fetch the libraries of tests for a step that skips itself. -->
+      <id>without-tests</id>
+      <activation><property><name>maven.test.skip</name></property></activation>
+      <properties><weirlog.test-jar.phase>none</weirlog.test-jar.phase></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution><id>default-testResources</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution><id>default-testCompile</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution><id>default-test</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
   </profiles>

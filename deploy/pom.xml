@@ -17,27 +17,6 @@
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId></dependency>
     <!-- Kafka's own clients, for tests. They are shipped anyway: the scope test would take them out. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
-
-    <!-- What is deployed is checked by what reads it: the node, Helm, the API of Kubernetes. -->
-    <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-batch</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
-    <!-- Compares the Java client with the released one. It needs JAXB for reports only, and takes the Guava of gRPC. -->
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
-        <exclusion><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId></exclusion>
-        <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>jaxb-runtime</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -86,36 +65,70 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Tests that wait for most of their time, and measure none, run side by side after all others. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>side-by-side</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>side-by-side</id>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <groups>side-by-side</groups>
-              <properties>
-                <configurationParameters>
-                  junit.jupiter.execution.parallel.enabled = true
-                  junit.jupiter.execution.parallel.mode.classes.default = concurrent
-                  junit.jupiter.execution.parallel.mode.default = same_thread
-                  junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
-                  junit.jupiter.execution.parallel.config.strategy = fixed
-                  junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-                </configurationParameters>
-              </properties>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Laying out the jars resolves every dependency, so a build without tests must not have these. -->
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <!-- What is deployed is checked by what reads it: the node, Helm, the API of Kubernetes. -->
+        <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-batch</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
+        <!-- Compares the Java client with the released one. It needs JAXB for reports only, and takes the Guava of gRPC. -->
+        <dependency>
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
+            <exclusion><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId></exclusion>
+            <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>jaxb-runtime</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <!-- Tests that wait for most of their time, and measure none, run side by side after all others. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludedGroups>side-by-side,${weirlog.test.excluded}</excludedGroups>
+                </configuration>
+              </execution>
+              <execution>
+                <id>side-by-side</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>side-by-side</groups>
+                  <properties>
+                    <configurationParameters>
+                      junit.jupiter.execution.parallel.enabled = true
+                      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                      junit.jupiter.execution.parallel.mode.default = same_thread
+                      junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
+                      junit.jupiter.execution.parallel.config.strategy = fixed
+                      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+                    </configurationParameters>
+                  </properties>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

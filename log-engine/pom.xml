@@ -38,6 +38,7 @@
           <!-- The faulty disk and what else the tests of other modules need. -->
           <execution>
             <id>test-jar</id>
+            <phase>${weirlog.test-jar.phase}</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration><includes><include>io/weirlog/log/fault/**</include><include>io/weirlog/log/Markers*</include><include>io/weirlog/testing/**</include></includes></configuration>
           </execution>

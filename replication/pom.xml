@@ -34,6 +34,7 @@
           <!-- The known bugs, for the simulator. -->
           <execution>
             <id>test-jar</id>
+            <phase>${weirlog.test-jar.phase}</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration><includes><include>io/weirlog/replication/core/Bug*</include></includes></configuration>
           </execution>

@@ -84,6 +84,8 @@
         <version>${protobuf-maven-plugin.version}</version>
         <configuration>
           <protoSourceRoot>${checkout}/proto/src/main/proto</protoSourceRoot>
+          <!-- Not the messages between nodes, nor those on disk. -->
+          <includes><include>weirlog/v1/*.proto</include></includes>
           <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
           <pluginId>grpc-java</pluginId>
           <pluginArtifact>io.grpc:protoc-gen-grpc-java:${protoc-gen-grpc-java.version}:exe:${os.detected.classifier}</pluginArtifact>

@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The conformance kit as a user runs it, with the drivers of all languages at once: good clients pass, bad ones fail
 /// in the rows where they are bad, and what is no driver is named and does not hold up the others.
-@Sampled(6)
+@Tag("long")
 @Needs({Tool.PYTHON_GRPC, Tool.NODE_GRPC, Tool.CPP_GRPC})
 class ConformanceTest {
     private static final long DEADLINE_SECONDS = 300;

@@ -2,7 +2,6 @@ package io.weirlog.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `weirlog dev --nodes 3` is a cluster: any of its nodes takes any change, and all of it outlives the process.
 @Tag("side-by-side")
-@Sampled(6)
+@Tag("long")
 class DevClusterTest {
     private static final int NODES = 3;
 

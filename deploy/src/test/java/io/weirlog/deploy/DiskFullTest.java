@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.testing.Sampled;
 import io.weirlog.v1.FindingKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A disk that fills up, or takes nothing any more, costs nothing but the appends that do not fit: a node on a small
 /// file system of its own.
-@Sampled(6)
+@Tag("long")
 @Timeout(300)
 @Needs(Tool.MOUNTS)
 @Tag("side-by-side")

@@ -3,7 +3,6 @@ package io.weirlog.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.testing.Sampled;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What was acknowledged is there after the process was killed, in order, whatever it was doing.
-@Sampled(6)
+@Tag("long")
 @Tag("side-by-side")
 class KillTest {
     private static final int RECORDS = 2_000_000;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The launcher in a repository of its own, whose Maven only puts the jars of this build in their place.
 class LauncherTest {
-    private static final String FIRST_BUILD = "weirlog: building (first use, may take some minutes) ...";
+    private static final String FIRST_BUILD = "weirlog: building (first use, about a minute) ...";
     private static final String LATER_BUILD = "weirlog: building (sources have changed) ...";
     private static final String BUILT =
             Repository.ROOT.resolve("deploy/target/weirlog").toString();
@@ -64,7 +64,7 @@ class LauncherTest {
         Files.writeString(repository.resolve("pom.xml"), "<project/>");
         Files.writeString(source, "class Source {}");
         Files.createDirectories(repository.resolve(".mvn"));
-        for (var script : List.of(".mvn/find-jdk.sh", ".mvn/jvm-options.sh")) {
+        for (var script : List.of(".mvn/find-jdk.sh", ".mvn/jvm-options.sh", ".mvn/maven.sh")) {
             Files.copy(Repository.ROOT.resolve(script), repository.resolve(script));
         }
         Files.copy(Repository.ROOT.resolve("weirlog"), repository.resolve("weirlog"));

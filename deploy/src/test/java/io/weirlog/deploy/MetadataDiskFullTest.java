@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("side-by-side")
 @Needs(Tool.MOUNTS)
-@Sampled(6)
+@Tag("long")
 class MetadataDiskFullTest {
     private static final String TOPIC = "topic";
     private static final int FIRST = 1_000_000_000;

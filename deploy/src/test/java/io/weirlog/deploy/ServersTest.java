@@ -7,7 +7,6 @@ import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three `weirlog server` processes are one cluster, whichever of them is killed.
-@Sampled(6)
+@Tag("long")
 @Tag("side-by-side")
 class ServersTest {
     private static final int NODES = 3;

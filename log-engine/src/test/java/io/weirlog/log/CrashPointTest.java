@@ -23,7 +23,6 @@ import io.weirlog.log.CrashRun.Step;
 import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,11 +32,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The machine crashes at every boundary between two calls to the disk, and loses what was not synced in every
 /// way; what is left is opened, compared with the model, and used on.
-@Sampled(3)
+@Tag("long")
 class CrashPointTest {
     /// The long run is `-Dweirlog.crash.scripts=150 -Dweirlog.crash.losses=2`.
     private static final int RANDOM_SCRIPTS = Integer.getInteger("weirlog.crash.scripts", 6);

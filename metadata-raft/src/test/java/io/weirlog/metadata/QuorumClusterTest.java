@@ -10,13 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,7 +159,7 @@ class QuorumClusterTest {
     }
 
     @Test
-    @Sampled(3)
+    @Tag("long")
     void aSnapshotMayBeLargerThanAMessage() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, SMALL).startAll(1, 2, 3)) {
             // Large ids, for large records of partitions.

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.replication.core.Bug;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -19,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// A simulator that finds nothing proves nothing: with each known bug put back, a run has to fail that passes
 /// without it. Each search begins at the seed that found the bug last ([BugSeeds]). If that seed does not find it
 /// any more, the search goes on from there, in turns with the others, until the time for all is up.
-@Sampled(3)
+@Tag("long")
 class BugBankTest {
     private static final long SECONDS_MAX = Long.getLong("weirlog.bugs.seconds", 180);
     /// Looks from the first seed on, and notes which one finds each bug.

@@ -73,11 +73,14 @@ public final class WeirlogNodes implements Nodes {
         return Path.of(System.getProperty("weirlog.launcher", "weirlog"));
     }
 
-    /// The build that this run belongs to, whatever the launcher would think of its age.
+    /// The build that this run belongs to, whatever the launcher would think of its age. A training in the
+    /// background would disturb the measurement.
     private static Map<String, String> home() {
         return Map.of(
                 "WEIRLOG_HOME",
-                launcher().resolveSibling("deploy/target/weirlog").toString());
+                launcher().resolveSibling("deploy/target/weirlog").toString(),
+                "WEIRLOG_TRAIN",
+                System.getenv().getOrDefault("WEIRLOG_TRAIN", "first"));
     }
 
     @Override

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,12 +38,13 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `weirlog migrate` between a real Kafka and a real node, each in a process of its own. Kafka's clients read both
 /// and must see no difference.
-@Sampled(6)
+@Tag("long")
 class MoveFromKafkaTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final long MOVE_SECONDS_MAX = 120;

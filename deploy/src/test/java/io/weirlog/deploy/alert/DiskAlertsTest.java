@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What goes wrong with the small disk that holds one of a node's two data directories.
 @Timeout(300)
 @Needs({Tool.MOUNTS, Tool.PROMETHEUS})
+@Tag("long")
 class DiskAlertsTest implements Watched {
     private static final int NODE = 1;
 

@@ -1,6 +1,5 @@
 package io.weirlog.deploy.alert;
 
-import io.weirlog.testing.Sampled;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -11,7 +10,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A test that makes a fault, after which these alerts must be told; before it, none may be.
 @Test
-@Sampled(6)
 @Tag("side-by-side")
 @ExtendWith(FiresExtension.class)
 @Target(ElementType.METHOD)

@@ -18,12 +18,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What goes wrong with a node alone.
 @Timeout(300)
 @Needs(Tool.PROMETHEUS)
+@Tag("long")
 class NodeAlertsTest implements Watched {
     private static final int NODE = 1;
     private static final int TRIES = 20;

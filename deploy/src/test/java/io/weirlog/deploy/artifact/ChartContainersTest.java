@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// rights, probes, and what they do before they stop.
 @Timeout(600)
 @Needs(Tool.PODMAN)
-@Sampled(6)
+@Tag("long")
 class ChartContainersTest {
     private static final int REPLICAS = 3;
     private static final int PARTITIONS = 6;

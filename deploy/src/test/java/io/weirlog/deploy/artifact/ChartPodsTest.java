@@ -10,7 +10,6 @@ import io.weirlog.deploy.Run;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +22,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the pods of the chart run: each becomes the node that it should be, and leaves as it should.
-@Sampled(6)
+@Tag("long")
 class ChartPodsTest {
     @TempDir
     private Path folder;

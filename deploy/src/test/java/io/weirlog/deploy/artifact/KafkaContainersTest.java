@@ -7,18 +7,18 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
 import io.weirlog.testing.FreePorts;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The nodes of the compose file in containers: Kafka's clients reach all of them from this machine and from another
 /// container. Only the ports of this machine are others.
-@Sampled(6)
+@Tag("long")
 @Timeout(600)
 @Needs(Tool.PODMAN)
 class KafkaContainersTest {

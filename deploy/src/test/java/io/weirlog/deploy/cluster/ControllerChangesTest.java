@@ -11,7 +11,6 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Controllers come, lose their disk and go as docs/controllers.md says, while topics are created all the time.
 @Timeout(300)
 @Needs(Tool.NETWORK_NAMESPACES)
-@Sampled(6)
+@Tag("long")
 @Tag("side-by-side")
 class ControllerChangesTest {
     private static final int NODES = Integer.getInteger("weirlog.controllers", 3);

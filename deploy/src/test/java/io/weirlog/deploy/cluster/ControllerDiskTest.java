@@ -10,7 +10,6 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.SmallDisk;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The active controller of three cannot write its log any more: it makes way, and the others go on.
-@Sampled(6)
+@Tag("long")
 @Timeout(300)
 @Tag("side-by-side")
 @Needs(Tool.MOUNTS)

@@ -10,7 +10,6 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nodes are restarted from the last one down, each with the new list of controllers.
 @Timeout(900)
 @Tag("side-by-side")
-@Sampled(6)
+@Tag("long")
 class ControllerValuesTest {
     private static final int BROKERS = 5;
     /// A node that only the changed values know.

@@ -14,7 +14,6 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nor do those who come meanwhile. What needs a controller fails at once and names them.
 ///
 /// `-Dweirlog.controllers.away.seconds=600` keeps them away for longer, and takes three of them in place of one.
-@Sampled(6)
+@Tag("long")
 @Timeout(1800)
 class ControllersAwayTest {
     private static final Duration AWAY = Duration.ofSeconds(Integer.getInteger("weirlog.controllers.away.seconds", 12));

@@ -13,7 +13,6 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
@@ -40,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// leader of what it reads, its group's coordinator and the broker that it is connected to are killed in turn. It
 /// prints every acknowledged record, each partition in order, and twice only what it had not committed when its stream
 /// broke.
-@Sampled(6)
+@Tag("long")
 @Needs(Tool.PYTHON_GRPC)
 @Tag("side-by-side")
 class GroupConsumerTest {

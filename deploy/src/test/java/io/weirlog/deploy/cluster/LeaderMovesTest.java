@@ -11,13 +11,13 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// end of what it reads, and is sent every record once.
 ///
 /// `-Dweirlog.leader.moves=2000` moves them more often.
-@Sampled(6)
+@Tag("long")
 class LeaderMovesTest {
     private static final String TOPIC = "moving";
     private static final int NODES = 3;

@@ -10,7 +10,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.testing.Sampled;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -37,12 +36,13 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker is paused (SIGSTOP), others go on without it, and it wakes with requests waiting that it would judge by
 /// its old state. It says nothing final that is not true.
-@Sampled(6)
+@Tag("long")
 class PausedBrokerTest {
     private static final String TOPIC = "paused";
     private static final int NODES = 3;

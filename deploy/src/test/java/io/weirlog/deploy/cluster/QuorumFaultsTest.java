@@ -12,7 +12,6 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes on three hosts keep the metadata, which change all the time through each of them, while one
 /// controller is cut off, stands still, or finds the end of its log torn. At the end all that was acknowledged is true
 /// on each node, and all have the same metadata.
-@Sampled(6)
+@Tag("long")
 @Timeout(240)
 @Needs(Tool.NETWORK_NAMESPACES)
 class QuorumFaultsTest {

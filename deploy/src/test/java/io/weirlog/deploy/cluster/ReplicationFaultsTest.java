@@ -10,7 +10,6 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.history.HistoryChecker;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes on three hosts, one of which is always in trouble, while clients write with acks=all and read.
 /// At the end nothing that was acknowledged is lost, nothing is in another order or there twice, and the replicas
 /// are the same byte for byte.
-@Sampled(6)
+@Tag("long")
 @Needs(Tool.NETWORK_NAMESPACES)
 @Tag("side-by-side")
 class ReplicationFaultsTest {

@@ -17,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.HealthProblem;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -30,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// disk; [VoterRestartsTest] loses controllers too.
 ///
 /// The normal run plays a few cases; `-Dweirlog.restarts=all` plays all of them.
-@Sampled(6)
+@Tag("long")
 @Timeout(3600)
 class RestartChoicesTest {
     private static final int CONTROLLER = 4;

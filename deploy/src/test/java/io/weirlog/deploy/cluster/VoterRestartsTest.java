@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Run;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three nodes, each a controller and a broker, are killed at once. If two come back with their disks, they soon
 /// lead all partitions and hold every acknowledged record. One alone must not serve, nor may two empty ones form a
 /// new cluster.
-@Sampled(6)
+@Tag("long")
 @Timeout(300)
 class VoterRestartsTest {
     private static final Map<String, List<String>> WRITTEN = new LinkedHashMap<>();

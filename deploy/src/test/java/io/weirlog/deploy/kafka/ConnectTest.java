@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 @Needs(Tool.KAFKA_JARS)
 @ExtendWith(SharedNodes.class)
-@Sampled(2)
+@Tag("long")
 class ConnectTest {
     private static final int HALF = 1_000;
     private static final int PARTITIONS = 3;

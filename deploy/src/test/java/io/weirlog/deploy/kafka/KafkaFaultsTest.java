@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.deploy.history.Entry;
 import io.weirlog.deploy.history.History;
 import io.weirlog.deploy.history.HistoryChecker;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kafka's own clients go on while leaders of partitions and coordinators of groups are killed (-9) in turn.
 /// Nothing that was acknowledged is lost, in another order or there twice, and no program hears of an error.
 @Tag("side-by-side")
-@Sampled(2)
+@Tag("long")
 class KafkaFaultsTest {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 4;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// number has to be stored once.
 @Tag("side-by-side")
 @Needs({Tool.KCAT, Tool.KAFKA_JS, Tool.KAFKA_JARS})
-@Sampled(2)
+@Tag("long")
 class ProgramFaultsTest {
     private static final String WORKERS = "workers";
     private static final String KAFKA_JS = "kafkajs";

@@ -6,7 +6,6 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.Namespaces;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and none is there twice.
 @Tag("side-by-side")
 @Needs({Tool.KAFKA_JARS, Tool.NETWORK_NAMESPACES})
-@Sampled(2)
+@Tag("long")
 class StreamsExactlyOnceTest {
     private static final String GROUP = "counting";
     private static final List<String> TOPICS = List.of(

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.Sampled;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 @Needs(Tool.KAFKA_JARS)
 @ExtendWith(SharedNodes.class)
-@Sampled(2)
+@Tag("long")
 class StreamsTest {
     private static final String APPLICATION = "counting";
     private static final String REPARTITIONED = APPLICATION + "-by-word-repartition";

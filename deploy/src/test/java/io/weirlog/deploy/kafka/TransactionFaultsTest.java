@@ -9,11 +9,11 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.Namespaces;
-import io.weirlog.testing.Sampled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// One group has Kafka's clients of today and older ones, which keep their epoch (before KIP-890). The other
 /// has Weirlog's Java client, which cannot join a classic group. Three hosts have one member of each group, and
 /// suffer [HostFaults] together with the brokers. In the end each number has its effect once for each group.
-@Sampled(2)
+@Tag("long")
 @Needs({Tool.KAFKA_JARS, Tool.NETWORK_NAMESPACES})
 class TransactionFaultsTest {
     private static final String NUMBERS = "numbers";

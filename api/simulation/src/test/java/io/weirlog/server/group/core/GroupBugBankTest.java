@@ -3,7 +3,6 @@ package io.weirlog.server.group.core;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.InvariantViolation;
-import io.weirlog.testing.Sampled;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -11,11 +10,12 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A simulator that finds nothing proves nothing: with each known bug put back, it has to fail soon.
-@Sampled(3)
+@Tag("long")
 class GroupBugBankTest {
     private static final int SEEDS_MAX = Integer.getInteger("weirlog.bugs.seeds", 10_000);
     private static final Map<GroupBug, OptionalLong> FIRST_FAILURES = new ConcurrentHashMap<>();

@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2016  # The dollars are those of awk.
 # Sourced by ./check: what the test reports say, those that are newer than the file $1.
 
 weirlog_test_reports() {
@@ -28,6 +29,16 @@ weirlog_name_skipped() { # prints a line for each test that was skipped, with th
             gsub(/&quot;/, "\"", reason); gsub(/&apos;/, "\047", reason); gsub(/&amp;/, "\\&", reason)
             print "skipped " class (name == "" || name == class ? "" : "." name) ": " reason
         }' | sort
+}
+
+weirlog_name_slowest() { # prints the ten classes that took longest
+    weirlog_test_reports "$1" grep -h '<testsuite ' | awk '
+        {
+            name = $0; sub(/.* name="/, "", name); sub(/".*/, "", name); sub(/.*\./, "", name)
+            time = $0; sub(/.* time="/, "", time); sub(/".*/, "", time); gsub(/,/, "", time)
+            seconds[name] += time
+        }
+        END { for (name in seconds) printf "%6.0f s  %s\n", seconds[name], name }' | sort -rn | head -n 10
 }
 
 weirlog_count_tests() { # prints "N passed, M failed, K skipped"
