@@ -177,7 +177,7 @@ class RollingUpgradeTest {
     private static void raise(ServerProcesses servers) throws InterruptedException {
         try (var upgrade = Run.weirlog("cluster", "upgrade", "--yes", "-b", servers.address(1))) {
             assertEquals(
-                    "raised the feature level from 1 to 2", upgrade.success().getLast());
+                    "raised the feature level from 1 to 3", upgrade.success().getLast());
         }
     }
 

@@ -6,7 +6,8 @@ import java.util.List;
 /// A rule of the metadata that is younger than the first version. Voters of different versions decide the same
 /// commands, so it holds only from the feature level on that brought it: below, everything is decided as before.
 ///
-/// Commands and configs that are new have their level too: [FeatureGate], [ConfigKey#since].
+/// Commands and configs that are new have their level too: [FeatureGate], [ConfigKey#since]. A released level never
+/// changes, so a new feature takes the highest level that this version supports.
 public enum Feature {
     /// A crash takes nothing that was synced before it was acknowledged: a replica of a topic with
     /// `durability=fsync` stays among the complete ones.
@@ -39,6 +40,8 @@ public enum Feature {
     /// The metadata keep users, tokens, access rules and quotas.
     ACCESS(2, "Users, tokens, access rules and quotas can be kept in the cluster.");
 
+    private static final String NO_CHANGE = "Nothing that users notice.";
+
     private final int since;
     private final String change;
 
@@ -58,11 +61,13 @@ public enum Feature {
         return since;
     }
 
-    /// What users notice when a cluster goes from the level before to this one.
+    /// What users notice when a cluster goes from the level before to this one. Never empty: clients of every
+    /// version print the list under a heading.
     public static List<String> changesOf(int featureLevel) {
-        return Arrays.stream(values())
+        var changes = Arrays.stream(values())
                 .filter(feature -> feature.since == featureLevel)
                 .map(feature -> feature.change)
                 .toList();
+        return changes.isEmpty() ? List.of(NO_CHANGE) : changes;
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.server.node;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
@@ -19,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A new cluster begins at the newest feature level that all its founders know. One that has topics stays where it
-/// is: its people raise the level once they do not want to go back any more.
+/// A new cluster begins at the newest feature level that all its founders know. One that has topics, or has left the
+/// first level, stays where it is: its operators raise the level once they do not want to go back any more.
 ///
 /// @param feed of a controller that has made itself known
 record FoundingLevel(NodeConfig config, MetadataFeed feed, MetadataClient client) {
@@ -34,13 +35,13 @@ record FoundingLevel(NodeConfig config, MetadataFeed feed, MetadataClient client
     void agree(boolean startsEmpty) {
         boolean founder = config.cluster().controller(config.nodeId()).isPresent();
         boolean begins = startsEmpty || feed.image().brokers().isEmpty();
-        if (!founder || !begins || !feed.image().topics().isEmpty()) {
+        if (!founder || !begins || !isNew(feed.image())) {
             return;
         }
         awaitFounders();
         var image = feed.image();
         int level = image.featureLevelMax();
-        if (!image.topics().isEmpty() || level <= image.featureLevel()) {
+        if (!isNew(image) || level <= image.featureLevel()) {
             return;
         }
         try {
@@ -53,6 +54,12 @@ record FoundingLevel(NodeConfig config, MetadataFeed feed, MetadataClient client
         } catch (CompletionException e) {
             LOG.warn("the new cluster's feature level could not be agreed on: {}", String.valueOf(e.getCause()));
         }
+    }
+
+    /// A controller also starts empty when its disk was replaced, so only the metadata show that a cluster is new.
+    static boolean isNew(MetadataImage image) {
+        return image.featureLevel() == FeatureRange.FIRST_LEVEL
+                && image.topics().isEmpty();
     }
 
     private void awaitFounders() {

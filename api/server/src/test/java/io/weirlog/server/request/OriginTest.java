@@ -202,7 +202,7 @@ class OriginTest {
         assertEquals(new Principal.Anonymous(), ask(channel).principal());
     }
 
-    /// As nodes of version 0.2.0 do, or one that is broken.
+    /// As nodes of version 0.1.0 do, or one that is broken.
     @Test
     void aNodeThatDoesNotSayForWhomAsksForItself() throws Exception {
         var channel = channel(forNodes());

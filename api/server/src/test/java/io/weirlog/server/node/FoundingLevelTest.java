@@ -1,0 +1,23 @@
+package io.weirlog.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.core.RequestId;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class FoundingLevelTest {
+    /// Otherwise a controller with a new disk would take away the way back to that release.
+    @Test
+    void aClusterThatAnOlderReleaseFoundedIsNotNewEvenWithoutTopics() {
+        assertTrue(FoundingLevel.isNew(MetadataImage.EMPTY));
+        var founded = MetadataMachine.apply(
+                MetadataState.EMPTY, 1, new FinalizeFeatureLevel(new RequestId(UUID.randomUUID()), 2));
+        assertFalse(FoundingLevel.isNew(MetadataImage.of(founded.state())));
+    }
+}

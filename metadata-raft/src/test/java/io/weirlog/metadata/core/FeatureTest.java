@@ -1,0 +1,48 @@
+package io.weirlog.metadata.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.metadata.FeatureRange;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FeatureTest {
+    /// A node of that release would claim the level without having the feature.
+    @Test
+    void aReleasedLevelGainsNoFeature() {
+        assertEquals(List.of(), featuresOf(1));
+        assertEquals(
+                List.of(
+                        Feature.SYNCED_REPLICAS_SURVIVE_CRASHES,
+                        Feature.BROKERS_ARE_FENCED_TOGETHER,
+                        Feature.BOOT_IDS,
+                        Feature.REQUESTS_ARE_TOLD_APART,
+                        Feature.MISSING_BROKERS_MAY_COME,
+                        Feature.ELECTIONS_NAME_CANDIDATES,
+                        Feature.NAMES_DIFFER_BY_A_DOT,
+                        Feature.TRANSACTIONS,
+                        Feature.ACCESS),
+                featuresOf(2));
+    }
+
+    @Test
+    void theHighestLevelHasEveryFeature() {
+        for (var feature : Feature.values()) {
+            assertTrue(feature.isIn(FeatureRange.SUPPORTED.max()), feature::name);
+        }
+    }
+
+    @Test
+    void aLevelWithoutFeaturesSaysSo() {
+        assertEquals(List.of("Nothing that users notice."), Feature.changesOf(FeatureRange.SUPPORTED.max() + 1));
+        assertEquals(featuresOf(2).size(), Feature.changesOf(2).size());
+    }
+
+    private static List<Feature> featuresOf(int level) {
+        return Arrays.stream(Feature.values())
+                .filter(feature -> feature.since() == level)
+                .toList();
+    }
+}
