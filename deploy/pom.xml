@@ -94,6 +94,15 @@
           </exclusions>
         </dependency>
         <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <!-- Only for the order of the build: tests start the programs that this module lays out. -->
+        <dependency>
+          <groupId>io.weirlog</groupId>
+          <artifactId>weirlog-programs</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

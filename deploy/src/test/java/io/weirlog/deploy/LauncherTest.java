@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,8 +28,8 @@ class LauncherTest {
     private static final String MAVEN = """
         #!/bin/sh
         echo "$*" >>maven.calls
-        seconds=0
-        while [ -e wait ] && [ ! -e go ] && [ "$seconds" -lt 100 ]; do sleep 1; seconds=$((seconds + 1)); done
+        tenths=0
+        while [ -e wait ] && [ ! -e go ] && [ "$tenths" -lt 1000 ]; do sleep 0.1; tenths=$((tenths + 1)); done
         if [ -e broken ]; then echo 'cannot find symbol'; exit 1; fi
         home=deploy/target/weirlog
         rm -rf "$home"
@@ -154,6 +155,7 @@ class LauncherTest {
         Files.writeString(elsewhere.resolve("two lines"), "a\nb\n");
         var builder = new ProcessBuilder("./link", "quickstart", "--file", "two lines").directory(elsewhere.toFile());
         builder.environment().put("WEIRLOG_HOME", BUILT);
+        builder.environment().put("WEIRLOG_TRAIN", "off");
         assertEquals(
                 "quickstart: 2 records written, 2 read back, 0 lost, 0 duplicated",
                 Run.of(builder).success().getLast());
@@ -188,18 +190,24 @@ class LauncherTest {
         assertEquals(List.of("weirlog: WEIRLOG_HOME is " + folder + ", but there is no folder lib in it"), run.lines());
     }
 
-    /// Made by the first call of all; a JVM that cannot leaves a mark instead.
+    /// With a real JVM. `LauncherTrainingTest` has the order of events.
     @Test
+    @Tag("long")
     void theCacheForFastStartsIsMadeOnce() throws Exception {
-        assertVersion(Run.weirlog("--version").success().getLast());
-        try (var files = Files.list(Path.of(BUILT))) {
+        var home = Files.createDirectories(folder.resolve("home"));
+        Files.createSymbolicLink(home.resolve("lib"), Path.of(BUILT, "lib"));
+        var builder = Run.weirlogBuilder("--version");
+        builder.environment().put("WEIRLOG_HOME", home.toString());
+        builder.environment().put("WEIRLOG_TRAIN", "first");
+        assertVersion(Run.of(builder).success().getLast());
+        try (var files = Files.list(home)) {
             assertEquals(
                     1,
                     files.filter(file -> file.getFileName().toString().matches("aot-\\d+"))
                             .count(),
                     "caches for the one JVM of this machine");
         }
-        assertEquals(1, Run.weirlog("--version").success().size());
+        assertEquals(1, Run.of(builder).success().size());
     }
 
     private void awaitMaven() throws Exception {
