@@ -39,6 +39,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -54,5 +55,20 @@
         <includes><include>**/console/**</include></includes>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- The nodes and clusters that the tests of other modules start. -->
+          <execution>
+            <id>test-jar</id>
+            <phase>${weirlog.test-jar.phase}</phase>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>io/weirlog/server/fixture/**</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -24,11 +25,11 @@ class AccessCommandsTest {
     @TempDir
     private static Path folder;
 
-    private OneNode node;
+    private TestNode node;
 
     @BeforeAll
     void start() throws Exception {
-        node = OneNode.start(folder.resolve("node"));
+        node = TestNode.start(folder.resolve("node"));
     }
 
     @AfterAll
@@ -39,7 +40,7 @@ class AccessCommandsTest {
     private Console withInput(String input, String line) {
         return Console.runWithInput(
                 input,
-                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.address()))
+                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.clientAddress()))
                         .toArray(String[]::new));
     }
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses WEIRLOG = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.weirlog");
 
     /// So that no rule below holds only because it looked at nothing.
@@ -116,13 +117,12 @@ class ArchitectureTest {
                 .check(WEIRLOG);
     }
 
-    /// Kafka promises nothing of its Java classes: a new version of them must not reach further than this. The tests
-    /// of the log come in an archive of their own, and compare it with Kafka's.
+    /// Kafka promises nothing of its Java classes: a new version of them must not reach further than this.
     @Test
     void onlyOnePackageKnowsKafka() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.weirlog.kafka..", "io.weirlog.log..")
+                .resideOutsideOfPackage("io.weirlog.kafka..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.kafka..")

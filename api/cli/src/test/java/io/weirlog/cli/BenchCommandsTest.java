@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.weirlog.client.StartAt;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -19,11 +20,11 @@ class BenchCommandsTest {
     @TempDir
     private static Path folder;
 
-    private static OneNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = OneNode.start(folder.resolve("node"));
+        node = TestNode.start(folder.resolve("node"));
     }
 
     @AfterAll
@@ -34,7 +35,7 @@ class BenchCommandsTest {
     private static JsonObject json(String... arguments) {
         var all = new String[arguments.length + 4];
         System.arraycopy(arguments, 0, all, 0, arguments.length);
-        System.arraycopy(new String[] {"-b", node.address(), "-o", "json"}, 0, all, arguments.length, 4);
+        System.arraycopy(new String[] {"-b", node.clientAddress(), "-o", "json"}, 0, all, arguments.length, 4);
         var console = Console.run(all);
         assertEquals(0, console.code(), console.err());
         return JsonParser.parseString(console.lines().getLast()).getAsJsonObject();
@@ -107,8 +108,8 @@ class BenchCommandsTest {
                 Console.failure(
                         1,
                         "nothing could be read from empty: write something first, as with weirlog bench produce empty"),
-                Console.run("bench", "consume", "empty", "-b", node.address()));
-        var wrong = Console.run("bench", "produce", "--rate", "0", "-b", node.address());
+                Console.run("bench", "consume", "empty", "-b", node.clientAddress()));
+        var wrong = Console.run("bench", "produce", "--rate", "0", "-b", node.clientAddress());
         assertEquals(2, wrong.code());
         assertFalse(wrong.err().isBlank());
         assertTrue(wrong.err().contains("--rate must be at least 1"), wrong.err());

@@ -14,7 +14,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,20 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class CertificateLoginTest {
     private static TlsScene scene;
-    private static Node node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         scene = TlsScene.in(folder.resolve("tls"));
         Map<ConfigKey<?>, String> auth = Map.of(
-                ConfigKeys.INTERNAL_PORT, "0",
-                ConfigKeys.RAFT_PORT, "0",
                 ConfigKeys.TLS_CLIENT_AUTH, "optional",
                 ConfigKeys.AUTH_MODE, "on",
                 ConfigKeys.AUTH_SUPER_USERS, "root",
                 ConfigKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L");
         var tls = scene.settings(scene.node("node", TlsScene.valid()));
-        node = Node.start(TlsScene.config(folder.resolve("data"), List.of(tls, auth)));
+        node = TestNode.start(TlsScene.config(folder.resolve("data"), List.of(tls, auth)));
         try (var root = showing("app-root").build()) {
             root.admin().createTopic(new NewTopic("orders", 1, 1, Map.of()));
             var access = root.admin().access();

@@ -23,11 +23,7 @@ import io.weirlog.client.TransactionAbortedException;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.record.Compression;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,17 +72,7 @@ class ClientGuideTest {
 
     @Test
     void theSnippetsRun() throws Exception {
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, folder.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off");
-        try (var node = switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> Node.start(valid.config());
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        }) {
+        try (var node = TestNode.start(folder)) {
             connects(node.clientPort());
             try (var client = WeirlogClient.connect(node.clientAddress())) {
                 administers(client);

@@ -9,8 +9,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,11 +34,11 @@ class ClusterCommandsTest {
     @TempDir
     private static Path folder;
 
-    private Node node;
+    private TestNode node;
 
     @BeforeAll
     void start() throws NodeStartException {
-        node = Node.start(NodeConfig.embedded(folder.resolve("data")));
+        node = TestNode.start(folder.resolve("data"));
     }
 
     @AfterAll

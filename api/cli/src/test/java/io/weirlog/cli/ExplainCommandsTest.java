@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonParser;
 import io.weirlog.client.Explanation;
 import io.weirlog.client.Finding;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -24,11 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class ExplainCommandsTest {
-    private OneNode node;
+    private TestNode node;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        node = OneNode.start(folder);
+        node = TestNode.start(folder);
         node.create("orders", 2);
         node.write("orders", 1, 0, 3);
     }
@@ -41,7 +42,7 @@ class ExplainCommandsTest {
     private Console run(String line) {
         return Console.runWithInput(
                 "",
-                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.address()))
+                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.clientAddress()))
                         .toArray(String[]::new));
     }
 

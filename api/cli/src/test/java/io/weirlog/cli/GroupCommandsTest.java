@@ -7,11 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.grpc.ManagedChannelBuilder;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.MemberSubscription;
@@ -38,21 +34,11 @@ class GroupCommandsTest {
     @TempDir
     private static Path folder;
 
-    private Node node;
+    private TestNode node;
 
     @BeforeAll
     void start() throws Exception {
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, folder.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off");
-        node = switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> Node.start(valid.config());
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        };
+        node = TestNode.start(folder);
         done("topic create orders --partitions 2");
         for (int partition = 0; partition < 2; partition++) {
             var lines = String.join(

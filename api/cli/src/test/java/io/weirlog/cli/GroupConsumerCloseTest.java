@@ -14,6 +14,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,12 +43,12 @@ class GroupConsumerCloseTest {
     @TempDir
     private static Path folder;
 
-    private OneNode node;
+    private TestNode node;
     private String topic = "";
 
     @BeforeAll
     void start() throws Exception {
-        node = OneNode.start(folder);
+        node = TestNode.start(folder);
     }
 
     @AfterAll

@@ -10,6 +10,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.LossyProxy;
 import java.net.InetAddress;
@@ -41,14 +42,14 @@ class GroupConsumerClusterTest {
     @TempDir
     private Path folder;
 
-    private ThreeNodes nodes;
+    private TestCluster nodes;
     private final List<String> told = new CopyOnWriteArrayList<>();
     private final List<String> written = new ArrayList<>();
     private final List<String> read = new ArrayList<>();
 
     @BeforeEach
     void start() {
-        nodes = ThreeNodes.start(folder);
+        nodes = new TestCluster(folder, 3, 3).startAll();
     }
 
     @AfterEach
@@ -128,8 +129,9 @@ class GroupConsumerClusterTest {
     /// A broker that stops lets its members commit and go: nothing comes twice.
     @Test
     void aBrokerThatStopsIsLeftWithEverythingCommitted() throws Exception {
-        try (var client = WeirlogClient.connect(nodes.address(1), nodes.address(2), nodes.address(3));
-                var writing = WeirlogClient.connect(nodes.address(2), nodes.address(3));
+        try (var client = WeirlogClient.connect(nodes.clientAddresses());
+                var writing = WeirlogClient.connect(
+                        nodes.node(2).clientAddress(), nodes.node(3).clientAddress());
                 var consumer = client.groupConsumer(options())) {
             writing.admin().createTopic(new NewTopic("t", PARTITIONS, 3, Map.of()));
             write(writing, "before");
@@ -152,10 +154,11 @@ class GroupConsumerClusterTest {
     @Test
     void aBrokerThatIsGoneIsReplacedByAnother() throws Exception {
         var port = FreePorts.next();
-        var proxy = new LossyProxy(loopback(port), loopback(nodes.port(1)));
+        var proxy = new LossyProxy(loopback(port), loopback(nodes.node(1).clientPort()));
         // The others are learnt from the one that it knows.
         try (var client = WeirlogClient.connect("127.0.0.1:" + port);
-                var writing = WeirlogClient.connect(nodes.address(2), nodes.address(3));
+                var writing = WeirlogClient.connect(
+                        nodes.node(2).clientAddress(), nodes.node(3).clientAddress());
                 var consumer = client.groupConsumer(options())) {
             writing.admin().createTopic(new NewTopic("t", PARTITIONS, 3, Map.of()));
             write(writing, "before");

@@ -21,11 +21,7 @@ import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,24 +54,14 @@ class GroupConsumerTest {
     @TempDir
     private static Path folder;
 
-    private Node node;
+    private TestNode node;
     private WeirlogClient client;
     private Producer producer;
     private String topic = "";
 
     @BeforeAll
     void start() throws Exception {
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, folder.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off");
-        node = switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> Node.start(valid.config());
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        };
+        node = TestNode.start(folder);
         client = WeirlogClient.connect(node.clientAddress());
         producer = client.producer();
     }

@@ -9,16 +9,10 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,39 +31,21 @@ class LedElsewhereTest {
     @TempDir
     private Path folder;
 
-    private final List<Node> nodes = new ArrayList<>();
+    private TestCluster cluster;
 
     @BeforeEach
-    void start() throws Exception {
-        int raft = FreePorts.next();
-        int internal = FreePorts.next();
-        for (int id = 1; id <= 2; id++) {
-            var sources = ConfigSources.NONE
-                    .withFlag(ConfigKeys.NODE_ID, Integer.toString(id))
-                    .withFlag(ConfigKeys.ROLES, id == 1 ? "broker,controller" : "broker")
-                    .withFlag(ConfigKeys.CLUSTER_ID, "two-leaders")
-                    .withFlag(ConfigKeys.DATA_DIR, folder.resolve("node-" + id).toString())
-                    .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                    .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                    .withFlag(ConfigKeys.INTERNAL_PORT, Integer.toString(id == 1 ? internal : FreePorts.next()))
-                    .withFlag(ConfigKeys.RAFT_PORT, Integer.toString(id == 1 ? raft : FreePorts.next()))
-                    .withFlag(ConfigKeys.HTTP_PORT, "off")
-                    .withFlag(ConfigKeys.CONTROLLER_QUORUM, "1@127.0.0.1:" + raft + ":" + internal);
-            switch (NodeConfigLoader.load(sources)) {
-                case ConfigResult.Valid valid -> nodes.add(Node.start(valid.config()));
-                case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-            }
-        }
+    void start() {
+        cluster = new TestCluster(folder, 2, 1).startAll();
     }
 
     @AfterEach
     void stop() {
-        nodes.reversed().forEach(Node::close);
+        cluster.close();
     }
 
     @Test
     void aSeekBackReadsEverythingFromWhereItWent() {
-        try (var client = WeirlogClient.connect(nodes.getFirst().clientAddress());
+        try (var client = WeirlogClient.connect(cluster.node(1).clientAddress());
                 var producer = client.producer()) {
             client.admin().createTopic(new NewTopic("t", PARTITIONS, 1, Map.of()));
             for (int i = 0; i < PARTITIONS * RECORDS; i++) {
@@ -85,11 +61,11 @@ class LedElsewhereTest {
     /// The only replicas of some partitions are gone: what is printed is not all that there is.
     @Test
     void readingOnlyAPartOfATopicIsAFailure() {
-        var address = nodes.getFirst().clientAddress();
+        var address = cluster.node(1).clientAddress();
         try (var client = WeirlogClient.connect(address)) {
             client.admin().createTopic(new NewTopic("t", PARTITIONS, 1, Map.of()));
         }
-        nodes.removeLast().close();
+        cluster.stop(2);
         var console = Console.run("consume", "t", "--timeout", "100ms", "--bootstrap-server", address);
         assertEquals(1, console.code(), console.err());
         assertTrue(console.err().contains("4 partitions may have more"), console.err());

@@ -8,10 +8,8 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +37,7 @@ class LoginTest {
     @TempDir
     private static Path folder;
 
-    private Node node;
+    private TestNode node;
     private Path adminToken;
     private Path password;
     private final AtomicInteger shown = new AtomicInteger();
@@ -49,16 +47,10 @@ class LoginTest {
     void start() throws Exception {
         adminToken = Files.writeString(folder.resolve("admin-token"), "0123456789abcdef0123456789abcdef\n");
         password = Files.writeString(folder.resolve("password"), "Bleistift-ü\n");
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, folder.resolve("data").toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off")
-                .withFlag(ConfigKeys.AUTH_MODE, "on")
-                .withFlag(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, adminToken.toString());
-        node = Node.start(((ConfigResult.Valid) NodeConfigLoader.load(sources)).config());
+        node = NodeSetup.in(folder.resolve("data"))
+                .with(ConfigKeys.AUTH_MODE, "on")
+                .with(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, adminToken.toString())
+                .start();
         done("user add ann --password-file " + password, "--token-file", adminToken.toString());
         done("topic create orders", "--token-file", adminToken.toString());
         done("acl add ann --read orders --write orders --group shop", "--token-file", adminToken.toString());

@@ -13,11 +13,8 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +25,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -52,55 +48,21 @@ class LostAnswersTest {
     @TempDir
     private Path folder;
 
-    private final Map<Integer, Node> nodes = new LinkedHashMap<>();
+    private TestCluster cluster;
     private final List<LossyProxy> proxies = new ArrayList<>();
 
     @BeforeEach
     void start() throws Exception {
-        var cluster = IntStream.rangeClosed(1, NODES)
-                .mapToObj(id -> new int[] {FreePorts.next(), FreePorts.next()})
-                .toList();
-        var quorum = String.join(
-                ",",
-                IntStream.rangeClosed(1, NODES)
-                        .mapToObj(id -> id + "@127.0.0.1:" + cluster.get(id - 1)[0] + ":" + cluster.get(id - 1)[1])
-                        .toList());
-        var starting = new ArrayList<CompletableFuture<Node>>();
+        cluster = new TestCluster(folder, NODES, NODES)
+                .with(ConfigKeys.CLIENT_ADVERTISED_HOST, "127.0.0.2")
+                .startAll();
         for (int id = 1; id <= NODES; id++) {
-            var sources = ConfigSources.NONE
-                    .withFlag(ConfigKeys.NODE_ID, Integer.toString(id))
-                    .withFlag(ConfigKeys.ROLES, "broker,controller")
-                    .withFlag(ConfigKeys.CLUSTER_ID, "lossy")
-                    .withFlag(ConfigKeys.DATA_DIR, folder.resolve("node-" + id).toString())
-                    .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                    .withFlag(ConfigKeys.CLIENT_ADVERTISED_HOST, "127.0.0.2")
-                    .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                    .withFlag(ConfigKeys.RAFT_PORT, Integer.toString(cluster.get(id - 1)[0]))
-                    .withFlag(ConfigKeys.INTERNAL_PORT, Integer.toString(cluster.get(id - 1)[1]))
-                    .withFlag(ConfigKeys.HTTP_PORT, "off")
-                    .withFlag(ConfigKeys.CONTROLLER_QUORUM, quorum);
-            var started = new CompletableFuture<Node>();
-            starting.add(started);
-            Thread.ofPlatform().start(() -> {
-                try {
-                    switch (NodeConfigLoader.load(sources)) {
-                        case ConfigResult.Valid valid -> started.complete(Node.start(valid.config()));
-                        case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-                    }
-                } catch (Exception | AssertionError e) {
-                    started.completeExceptionally(e);
-                }
-            });
-        }
-        for (int id = 1; id <= NODES; id++) {
-            var node = starting.get(id - 1).get(60, TimeUnit.SECONDS);
-            nodes.put(id, node);
-            proxies.add(new LossyProxy(at(2, node), at(1, node)));
+            proxies.add(new LossyProxy(at(2, cluster.node(id)), at(1, cluster.node(id))));
         }
     }
 
     /// On one of the addresses that all lead to this machine.
-    private static InetSocketAddress at(int host, Node node) throws Exception {
+    private static InetSocketAddress at(int host, TestNode node) throws Exception {
         return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host}), node.clientPort());
     }
 
@@ -109,12 +71,7 @@ class LostAnswersTest {
         for (var proxy : proxies) {
             proxy.close();
         }
-        // At the same time: one by one, the last would look in vain for somebody to take over.
-        CompletableFuture.allOf(nodes.values().stream()
-                        .map(node -> CompletableFuture.runAsync(
-                                node::close, task -> Thread.ofPlatform().start(task)))
-                        .toArray(CompletableFuture<?>[]::new))
-                .join();
+        cluster.close();
     }
 
     @Test
@@ -212,7 +169,7 @@ class LostAnswersTest {
                 .orElseThrow()
                 .broker()
                 .value();
-        Objects.requireNonNull(nodes.remove(leader)).close();
+        cluster.stop(leader);
     }
 
     private long lostBytes() {
@@ -220,8 +177,7 @@ class LostAnswersTest {
     }
 
     private WeirlogClient connect() {
-        return WeirlogClient.connect(
-                nodes.values().stream().map(Node::clientAddress).toArray(String[]::new));
+        return WeirlogClient.connect(cluster.clientAddresses());
     }
 
     private List<String> read(int partition) {

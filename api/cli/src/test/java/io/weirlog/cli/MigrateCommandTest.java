@@ -11,12 +11,10 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.kafka.KafkaPort;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.ClientPort;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.ImportedBatches;
 import java.io.IOException;
@@ -26,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -46,38 +43,20 @@ class MigrateCommandTest {
     @TempDir
     private static Path folder;
 
-    private Node source;
-    private Node target;
+    private TestNode source;
+    private TestNode target;
     private WeirlogClient original;
     private WeirlogClient copy;
 
-    private static Node start(String name, String kafkaPort, ConfigSources others) throws Exception {
-        var sources = others.withFlag(ConfigKeys.DATA_DIR, folder.resolve(name).toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off")
-                .withFlag(ConfigKeys.KAFKA_PORT, kafkaPort);
-        var ports = ServiceLoader.load(ClientPort.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .toList();
-        return switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> Node.start(valid.config(), ports);
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        };
-    }
-
     @BeforeAll
     void start() throws Exception {
-        source = start("source", Integer.toString(KAFKA_PORT), ConfigSources.NONE);
-        var shortSegments =
-                new ConfigSources.Flag(ConfigKeys.TOPIC_DEFAULTS_PREFIX + "segment.ms", "3600000", "a flag");
-        var none = ConfigSources.NONE;
-        target = start(
-                "target",
-                "off",
-                new ConfigSources(none.file(), none.environment(), List.of(shortSegments), none.commandDefaults()));
+        source = NodeSetup.in(folder.resolve("source"))
+                .with(ConfigKeys.KAFKA_PORT, Integer.toString(KAFKA_PORT))
+                .serving(KafkaPort::new)
+                .start();
+        target = NodeSetup.in(folder.resolve("target"))
+                .withVariable("WEIRLOG_TOPIC_DEFAULTS_SEGMENT_MS", "3600000")
+                .start();
         original = WeirlogClient.connect(source.clientAddress());
         copy = WeirlogClient.connect(target.clientAddress());
     }

@@ -11,6 +11,7 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
@@ -40,8 +41,8 @@ class NamesakeTopicTest {
                 .linger(Duration.ofMinutes(1))
                 .idempotent(idempotent)
                 .build();
-        try (var node = OneNode.start(folder);
-                var client = WeirlogClient.connect(node.address());
+        try (var node = TestNode.start(folder);
+                var client = WeirlogClient.connect(node.clientAddress());
                 var producer = client.producer(options)) {
             node.create("t", 1);
             write(producer, "known");
@@ -80,8 +81,8 @@ class NamesakeTopicTest {
 
     @Test
     void aTopicThatIsGoneIsToldAtOnce() throws Exception {
-        try (var node = OneNode.start(folder);
-                var client = WeirlogClient.connect(node.address());
+        try (var node = TestNode.start(folder);
+                var client = WeirlogClient.connect(node.clientAddress());
                 var producer = client.producer()) {
             node.create("t", 1);
             write(producer, "known");

@@ -11,11 +11,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.server.fixture.TestCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,40 +34,25 @@ class RackConsumerTest {
     @TempDir
     private Path folder;
 
-    private final List<Node> nodes = new ArrayList<>();
+    private TestCluster cluster;
 
     @BeforeEach
-    void start() throws Exception {
-        int raft = FreePorts.next();
-        int internal = FreePorts.next();
-        for (int id = 1; id <= 2; id++) {
-            var sources = ConfigSources.NONE
-                    .withFlag(ConfigKeys.NODE_ID, Integer.toString(id))
-                    .withFlag(ConfigKeys.ROLES, id == 1 ? "broker,controller" : "broker")
-                    .withFlag(ConfigKeys.CLUSTER_ID, "racks")
-                    .withFlag(ConfigKeys.BROKER_RACK, id == 1 ? "a" : "b")
-                    .withFlag(ConfigKeys.DATA_DIR, folder.resolve("node-" + id).toString())
-                    .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                    .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                    .withFlag(ConfigKeys.INTERNAL_PORT, Integer.toString(id == 1 ? internal : FreePorts.next()))
-                    .withFlag(ConfigKeys.RAFT_PORT, Integer.toString(id == 1 ? raft : FreePorts.next()))
-                    .withFlag(ConfigKeys.HTTP_PORT, "0")
-                    .withFlag(ConfigKeys.CONTROLLER_QUORUM, "1@127.0.0.1:" + raft + ":" + internal);
-            switch (NodeConfigLoader.load(sources)) {
-                case ConfigResult.Valid valid -> nodes.add(Node.start(valid.config()));
-                case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-            }
-        }
+    void start() {
+        cluster = new TestCluster(folder, 2, 1)
+                .with(ConfigKeys.HTTP_PORT, "0")
+                .with(1, ConfigKeys.BROKER_RACK, "a")
+                .with(2, ConfigKeys.BROKER_RACK, "b")
+                .startAll();
     }
 
     @AfterEach
     void stop() {
-        nodes.reversed().forEach(Node::close);
+        cluster.close();
     }
 
     @Test
     void readsFromItsRackAndFromTheLeaderWhenThatGoes() throws Exception {
-        var leader = nodes.getFirst().clientAddress();
+        var leader = cluster.node(1).clientAddress();
         var ref = new PartitionRef("t", 0);
         try (var client = WeirlogClient.connect(leader);
                 var producer = client.producer()) {
@@ -89,7 +70,7 @@ class RackConsumerTest {
                     producer.send(ProducerRecord.of("t", "value " + sent++)).join();
                     poll(consumer, read, sent);
                 }
-                nodes.get(1).close();
+                cluster.stop(2);
                 for (int i = 0; i < 20; i++) {
                     producer.send(ProducerRecord.of("t", "value " + sent++)).join();
                     poll(consumer, read, sent);
@@ -130,8 +111,8 @@ class RackConsumerTest {
 
     private double followerReadBytes() throws Exception {
         try (var http = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(URI.create(
-                            "http://127.0.0.1:" + nodes.get(1).httpPort().orElseThrow() + "/metrics"))
+            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
+                            + cluster.node(2).node.httpPort().orElseThrow() + "/metrics"))
                     .build();
             return http.send(request, HttpResponse.BodyHandlers.ofString())
                     .body()

@@ -7,14 +7,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
-import io.weirlog.testing.FreePorts;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -37,38 +32,24 @@ class ReassignCommandsTest {
     @TempDir
     private static Path folder;
 
-    private final int raft = FreePorts.next();
-    private final int internal = FreePorts.next();
-    private final List<Node> nodes = new ArrayList<>();
+    private TestCluster cluster;
 
     @BeforeAll
-    void start() throws NodeStartException {
-        for (int id = 1; id <= 4; id++) {
-            nodes.add(start(id));
-        }
+    void start() {
+        cluster = new TestCluster(folder, 6, 1);
+        cluster.start(1);
+        cluster.start(2, 3, 4);
     }
 
-    private Node start(int id) throws NodeStartException {
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.NODE_ID, Integer.toString(id))
-                .withFlag(ConfigKeys.ROLES, id == 1 ? "broker,controller" : "broker")
-                .withFlag(ConfigKeys.CLUSTER_ID, "moves")
-                .withFlag(ConfigKeys.DATA_DIR, folder.resolve("node-" + id).toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, Integer.toString(id == 1 ? internal : FreePorts.next()))
-                .withFlag(ConfigKeys.RAFT_PORT, Integer.toString(id == 1 ? raft : FreePorts.next()))
-                .withFlag(ConfigKeys.HTTP_PORT, "off")
-                .withFlag(ConfigKeys.CONTROLLER_QUORUM, "1@127.0.0.1:" + raft + ":" + internal);
-        return switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> Node.start(valid.config());
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        };
+    /// Brokers 5 and 6 run only during one test.
+    private TestNode start(int id) {
+        cluster.start(id);
+        return cluster.node(id);
     }
 
     @AfterAll
     void stop() {
-        nodes.reversed().forEach(Node::close);
+        cluster.close();
     }
 
     @Test
@@ -200,7 +181,7 @@ class ReassignCommandsTest {
     private Console withInput(String input, String command) {
         var arguments = Stream.concat(
                 Arrays.stream(command.split(" ")),
-                Stream.of("--bootstrap-server", nodes.getFirst().clientAddress()));
+                Stream.of("--bootstrap-server", cluster.node(1).clientAddress()));
         return Console.runWithInput(input, arguments.toArray(String[]::new));
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonParser;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
+import io.weirlog.server.fixture.TestNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,12 +44,12 @@ class RecordEdgesTest {
     @TempDir
     private static Path folder;
 
-    private OneNode node;
+    private TestNode node;
     private String topic = "";
 
     @BeforeAll
     void start() throws Exception {
-        node = OneNode.start(folder.resolve("node"));
+        node = TestNode.start(folder.resolve("node"));
     }
 
     @AfterAll
@@ -65,7 +66,7 @@ class RecordEdgesTest {
     private String[] arguments(String line) {
         return Stream.concat(
                         Arrays.stream(line.split(" ")).map(word -> word.equals("T") ? topic : word),
-                        Stream.of("--bootstrap-server", node.address()))
+                        Stream.of("--bootstrap-server", node.clientAddress()))
                 .toArray(String[]::new);
     }
 

@@ -15,6 +15,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ class RollingAuthChangeTest {
 
     @Test
     void noRequestFailsFromOffToOn(@TempDir Path folder) {
-        try (var nodes = ThreeNodes.start(folder);
+        try (var nodes = new TestCluster(folder, 3, 3).withFixedClientPorts().startAll();
                 var nobody = builder(nodes).build()) {
             var admin = nobody.admin();
             admin.createTopic(new NewTopic("orders", PARTITIONS, 3, Map.of()));
@@ -54,7 +55,7 @@ class RollingAuthChangeTest {
                 for (var mode : List.of("observe", "on")) {
                     IntStream.rangeClosed(1, 3).forEach(id -> {
                         var restart = CompletableFuture.runAsync(
-                                () -> nodes.restart(id, ConfigKeys.AUTH_MODE, mode),
+                                () -> nodes.with(id, ConfigKeys.AUTH_MODE, mode).restart(id),
                                 task -> Thread.ofPlatform().start(task));
                         try {
                             while (!restart.isDone()) {
@@ -71,8 +72,8 @@ class RollingAuthChangeTest {
         }
     }
 
-    private static WeirlogClient.Builder builder(ThreeNodes nodes) {
-        return WeirlogClient.builder().bootstrap(nodes.address(1), nodes.address(2), nodes.address(3));
+    private static WeirlogClient.Builder builder(TestCluster nodes) {
+        return WeirlogClient.builder().bootstrap(nodes.clientAddresses());
     }
 
     /// Writes a record to each partition, and reads exactly these.

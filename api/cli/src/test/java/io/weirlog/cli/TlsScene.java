@@ -4,10 +4,8 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.DevelopmentCa.Validity;
 import java.io.IOException;
@@ -70,20 +68,11 @@ record TlsScene(Path folder, DevelopmentCa authority) {
     }
 
     static NodeConfig config(Path data, List<Map<ConfigKey<?>, String>> settings) {
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, data.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off");
+        var setup = NodeSetup.in(data);
         for (var some : settings) {
-            for (var setting : some.entrySet()) {
-                sources = sources.withFlag(setting.getKey(), setting.getValue());
-            }
+            setup = setup.with(some);
         }
-        return switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> valid.config();
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        };
+        return setup.config();
     }
 
     WeirlogClient connect(Pair own, String... addresses) {

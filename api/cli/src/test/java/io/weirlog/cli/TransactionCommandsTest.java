@@ -8,11 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.Node;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.ProducerSequence;
@@ -43,22 +39,12 @@ class TransactionCommandsTest {
     @TempDir
     private static Path folder;
 
-    private Node node;
+    private TestNode node;
     private ManagedChannel channel;
 
     @BeforeAll
     void start() throws Exception {
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, folder.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off");
-        node = switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> Node.start(valid.config());
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        };
+        node = TestNode.start(folder);
         channel = ManagedChannelBuilder.forTarget("127.0.0.1:" + node.clientPort())
                 .usePlaintext()
                 .build();

@@ -17,6 +17,7 @@ import io.weirlog.client.TransactionAbortedException;
 import io.weirlog.client.TransactionOptions;
 import io.weirlog.client.TransactionalProducer;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.LeaveRequest;
@@ -43,12 +44,12 @@ class TransactionalProducerTest {
     @TempDir
     private static Path folder;
 
-    private OneNode node;
+    private TestNode node;
     private String name = "";
 
     @BeforeAll
     void start() throws Exception {
-        node = OneNode.start(folder);
+        node = TestNode.start(folder);
     }
 
     @AfterAll
@@ -186,8 +187,9 @@ class TransactionalProducerTest {
     /// As the group does with a member that is silent for too long.
     private void remove(String member) {
         var epoch = node.client().groups().describe(name).members().getFirst().epoch();
-        var channel =
-                ManagedChannelBuilder.forTarget(node.address()).usePlaintext().build();
+        var channel = ManagedChannelBuilder.forTarget(node.clientAddress())
+                .usePlaintext()
+                .build();
         try {
             var _ = GroupsServiceGrpc.newBlockingStub(channel)
                     .leave(LeaveRequest.newBuilder()

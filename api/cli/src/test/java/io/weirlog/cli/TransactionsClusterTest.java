@@ -11,6 +11,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.TransactionAbortedException;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
@@ -45,12 +46,12 @@ class TransactionsClusterTest {
     /// Why transactions were run again.
     private final List<String> told = new CopyOnWriteArrayList<>();
 
-    private ThreeNodes nodes;
+    private TestCluster nodes;
 
     @BeforeEach
     void start() {
-        nodes = ThreeNodes.start(folder);
-        try (var client = WeirlogClient.connect(nodes.address(2))) {
+        nodes = new TestCluster(folder, 3, 3).startAll();
+        try (var client = WeirlogClient.connect(nodes.node(2).clientAddress())) {
             for (var topic : List.of("in", "out")) {
                 client.admin().createTopic(new NewTopic(topic, PARTITIONS, 3, Map.of("min.insync.replicas", "2")));
             }
@@ -111,7 +112,8 @@ class TransactionsClusterTest {
     /// @param client of the program that transforms
     /// @param go makes the broker go that it uses
     private void goesOn(WeirlogClient client, Runnable go) {
-        try (var other = WeirlogClient.connect(nodes.address(2), nodes.address(3))) {
+        try (var other = WeirlogClient.connect(
+                nodes.node(2).clientAddress(), nodes.node(3).clientAddress())) {
             write(other, 0, RECORDS / 2);
             var done = new AtomicBoolean();
             var transforming = CompletableFuture.runAsync(
@@ -128,7 +130,7 @@ class TransactionsClusterTest {
 
     @Test
     void aBrokerStops() {
-        try (var client = WeirlogClient.connect(nodes.address(1))) {
+        try (var client = WeirlogClient.connect(nodes.node(1).clientAddress())) {
             goesOn(client, () -> nodes.stop(1));
         }
     }
@@ -137,8 +139,9 @@ class TransactionsClusterTest {
     void aConnectionBreaksWithoutAWord() throws Exception {
         var port = FreePorts.next();
         var loopback = InetAddress.getLoopbackAddress();
-        var proxy =
-                new LossyProxy(new InetSocketAddress(loopback, port), new InetSocketAddress(loopback, nodes.port(1)));
+        var proxy = new LossyProxy(
+                new InetSocketAddress(loopback, port),
+                new InetSocketAddress(loopback, nodes.node(1).clientPort()));
         try (var client = WeirlogClient.connect("127.0.0.1:" + port)) {
             goesOn(client, () -> {
                 try {

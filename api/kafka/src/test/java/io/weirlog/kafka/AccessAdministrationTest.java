@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +41,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Rules, quotas and passwords, as Kafka's tools show and change them.
 class AccessAdministrationTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         admin = Admins.of(node);
     }
 
@@ -74,7 +75,7 @@ class AccessAdministrationTest {
                 rule(ResourceType.TOPIC, "*", PatternType.LITERAL, "User:CN=ann,O=Example"),
                 rule(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL, "User:CN=ann,O=Example"));
         admin.createAcls(rules).all().get();
-        var own = node.client.admin().access().listRules(Optional.of("CN=ann,O=Example"));
+        var own = node.client().admin().access().listRules(Optional.of("CN=ann,O=Example"));
         assertEquals(3, own.size());
         own.forEach(rule -> assertEquals(AccessOperation.ALTER, rule.operation()));
         assertEquals(
@@ -124,7 +125,7 @@ class AccessAdministrationTest {
                 find(ClientQuotaFilter.contains(List.of(ofAnn))).keySet());
         assertEquals(
                 Map.of(QuotaKey.BYTES_WRITTEN_PER_SECOND, 1000.0, QuotaKey.PARTITIONS_CREATED_PER_MINUTE, 120.0),
-                node.client.admin().access().listQuotas().getFirst().limits());
+                node.client().admin().access().listQuotas().getFirst().limits());
 
         admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
                         both, List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", null)))))

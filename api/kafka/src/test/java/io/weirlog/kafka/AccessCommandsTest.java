@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `kafka-acls` and `kafka-configs` at a node with `auth.mode=on`, given by somebody who may change the cluster.
 class AccessCommandsTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static Path login;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.enforcing(folder);
+        node = KafkaSetup.enforcing(folder).start();
         node.create("orders", 1);
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         access.createUser("ops", "secret".toCharArray());
         access.alterRules(
                 List.of(),
@@ -101,6 +102,6 @@ class AccessCommandsTest {
         assertTrue(described.contains("producer_byte_rate=1000000.0"), described);
         users("--alter", "--delete-config", "producer_byte_rate");
         assertFalse(users("--describe").contains("producer_byte_rate"));
-        assertEquals(List.of(), node.client.admin().access().listQuotas());
+        assertEquals(List.of(), node.client().admin().access().listQuotas());
     }
 }

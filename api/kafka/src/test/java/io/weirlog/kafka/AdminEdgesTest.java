@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.grpc.Status;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,11 +35,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Administrative requests that Kafka's own client does not send.
 class AdminEdgesTest {
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 3);
     }
 
@@ -48,7 +49,7 @@ class AdminEdgesTest {
     }
 
     private static Map<Errors, Integer> errors(ApiKeys key, ApiMessage request) throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             return client.ask(key, key.latestVersion(), request).errorCounts();
         }
     }
@@ -106,7 +107,7 @@ class AdminEdgesTest {
     void describesFromAnyPlaceOn(int partition, int expected) throws IOException {
         var request = new DescribeTopicPartitionsRequestData()
                 .setCursor(new Cursor().setTopicName(Samples.TOPIC).setPartitionIndex(partition));
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = (DescribeTopicPartitionsResponse) client.ask(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, request);
             var topic = answer.data().topics().find(Samples.TOPIC);
             assertEquals(expected, topic.partitions().size());

@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.weirlog.server.fixture.TestNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -15,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class Admins {
     private Admins() {}
 
-    static Admin of(KafkaNode node) {
+    static Admin of(TestNode node) {
         return of(node, Map.of());
     }
 
-    static Admin of(KafkaNode node, Map<String, Object> configs) {
+    static Admin of(TestNode node, Map<String, Object> configs) {
         var all = new HashMap<>(configs);
-        all.put("bootstrap.servers", node.address());
+        all.put("bootstrap.servers", KafkaSide.of(node).address());
         return Admin.create(all);
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,18 +27,18 @@ class AllVersionsTest {
     /// They change what comes over a connection. [LoginTest] has them.
     private static final Set<ApiKeys> OF_LOGINS = Set.of(ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 2);
         for (int version = ApiKeys.DELETE_TOPICS.oldestVersion(); version <= 6; version++) {
             node.create(AdminSamples.deleted(version), 1);
         }
         GroupSamples.make(node);
         TransactionSamples.make(node);
-        node.client.admin().access().createUser("known", "secret".toCharArray());
+        node.client().admin().access().createUser("known", "secret".toCharArray());
     }
 
     @AfterAll
@@ -47,8 +48,8 @@ class AllVersionsTest {
 
     @Test
     void kafkasClassesReadEachAnswer() throws IOException {
-        var id = node.topicId(Samples.TOPIC);
-        try (var client = node.connect()) {
+        var id = KafkaSide.topicId(node, Samples.TOPIC);
+        try (var client = Wire.to(node)) {
             for (var api : versions(client).data().apiKeys()) {
                 var key = ApiKeys.forId(api.apiKey());
                 if (OF_LOGINS.contains(key)) {
@@ -77,7 +78,7 @@ class AllVersionsTest {
     /// librdkafka compresses only for a broker that names version 0 of Produce, and never sends it.
     @Test
     void namesOldVersionsOfProduceAndClosesThem() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var produce = Objects.requireNonNull(versions(client).apiVersion(ApiKeys.PRODUCE.id));
             assertEquals(0, produce.minVersion());
             var request = Samples.request(ApiKeys.PRODUCE, 3);
@@ -92,9 +93,9 @@ class AllVersionsTest {
     @Test
     void fetchesInEachVersionWhatWasProducedInEach() throws IOException {
         node.create("each", 1);
-        var id = node.topicId("each");
+        var id = KafkaSide.topicId(node, "each");
         var values = new ArrayList<String>();
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             for (int version = ApiKeys.PRODUCE.oldestVersion(); version <= ApiKeys.PRODUCE.latestVersion(); version++) {
                 var value = "produced in version " + version;
                 values.add(value);

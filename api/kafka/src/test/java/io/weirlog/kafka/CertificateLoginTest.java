@@ -11,8 +11,8 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.TlsOptions;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ class CertificateLoginTest {
 
     private static final DevelopmentCa AUTHORITY = DevelopmentCa.create("Test CA", VALID);
 
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
@@ -51,19 +51,19 @@ class CertificateLoginTest {
         var own = AUTHORITY.node("app-root", List.of("127.0.0.1"), VALID);
         var certificate = Files.writeString(folder.resolve("node.crt"), own.certificatePem());
         var key = Files.writeString(folder.resolve("node.key"), own.keyPem());
-        node = KafkaNode.start(
-                KafkaNode.config(folder.resolve("data"))
-                        .withFlag(ConfigKeys.TLS_MODE, "on")
-                        .withFlag(ConfigKeys.TLS_CERTIFICATE, certificate.toString())
-                        .withFlag(ConfigKeys.TLS_KEY, key.toString())
-                        .withFlag(ConfigKeys.TLS_CLIENT_AUTH, "required")
-                        .withFlag(ConfigKeys.TLS_CA, trusted.toString())
-                        .withFlag(ConfigKeys.AUTH_MODE, "on")
-                        .withFlag(ConfigKeys.AUTH_SUPER_USERS, "root")
-                        .withFlag(ConfigKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L"),
-                WeirlogClient.builder().tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)));
+        node = KafkaSetup.in(folder.resolve("data"))
+                .with(ConfigKeys.TLS_MODE, "on")
+                .with(ConfigKeys.TLS_CERTIFICATE, certificate.toString())
+                .with(ConfigKeys.TLS_KEY, key.toString())
+                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
+                .with(ConfigKeys.TLS_CA, trusted.toString())
+                .with(ConfigKeys.AUTH_MODE, "on")
+                .with(ConfigKeys.AUTH_SUPER_USERS, "root")
+                .with(ConfigKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L")
+                .withClient(builder -> builder.tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)))
+                .start();
         node.create("orders", 1);
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         access.createUser("ann", "secret".toCharArray());
         var rule = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "orders");
         access.alterRules(List.of(), List.of(rule), false);

@@ -4,19 +4,16 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
-import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -44,39 +41,20 @@ class ClusterTest {
     private static final String TOPIC = "spread";
     private static final int BROKERS = 3;
 
-    private final List<KafkaNode> nodes = new ArrayList<>();
+    private TestCluster cluster;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws IOException, NodeStartException {
-        var quorum = "1@127.0.0.1:" + freePort() + ":" + freePort();
-        var cluster = UUID.randomUUID().toString();
+    void start(@TempDir Path folder) {
+        cluster = KafkaSetup.cluster(folder, BROKERS);
         for (var id = 1; id <= BROKERS; id++) {
-            nodes.add(KafkaNode.start(config(folder.resolve("node-" + id), id, quorum, cluster)));
+            cluster.with(id, ConfigKeys.BROKER_RACK, "rack-" + id);
         }
-        nodes.getFirst().client.admin().createTopic(new NewTopic(TOPIC, BROKERS, BROKERS, Map.of()));
-    }
-
-    private static int freePort() throws IOException {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        }
-    }
-
-    private static ConfigSources config(Path folder, int id, String quorum, String cluster) {
-        var ports = quorum.split(":", -1);
-        var config = KafkaNode.config(folder)
-                .withFlag(ConfigKeys.NODE_ID, Integer.toString(id))
-                .withFlag(ConfigKeys.CLUSTER_ID, cluster)
-                .withFlag(ConfigKeys.CONTROLLER_QUORUM, quorum)
-                .withFlag(ConfigKeys.BROKER_RACK, "rack-" + id);
-        return id == 1
-                ? config.withFlag(ConfigKeys.RAFT_PORT, ports[1]).withFlag(ConfigKeys.INTERNAL_PORT, ports[2])
-                : config.withFlag(ConfigKeys.ROLES, "broker");
+        cluster.startAll().node(1).client().admin().createTopic(new NewTopic(TOPIC, BROKERS, BROKERS, Map.of()));
     }
 
     @AfterEach
     void stop() {
-        nodes.reversed().forEach(KafkaNode::close);
+        cluster.close();
     }
 
     private static MetadataResponsePartition partition(Wire client, int partition) throws IOException {
@@ -89,19 +67,19 @@ class ClusterTest {
     }
 
     /// A broker that does not lead the partition, and one that does.
-    private record Places(KafkaNode other, KafkaNode leader, int leaderId) {}
+    private record Places(TestNode other, TestNode leader, int leaderId) {}
 
     private Places places(int partition) throws IOException {
-        try (var client = nodes.getFirst().connect()) {
+        try (var client = Wire.to(cluster.node(1))) {
             var leader = partition(client, partition).leaderId();
-            return new Places(nodes.get(leader % BROKERS), nodes.get(leader - 1), leader);
+            return new Places(cluster.node(leader % BROKERS + 1), cluster.node(leader), leader);
         }
     }
 
     @Test
     void tellsWhoIsAtTheWrongBrokerOfTheLeader() throws IOException {
         var places = places(0);
-        try (var client = places.other.connect()) {
+        try (var client = Wire.to(places.other)) {
             var request = Samples.produce(TOPIC, -1, Samples.records("value"));
             var topic = request.topicData().iterator().next();
             topic.setPartitionData(Collections.nCopies(2, topic.partitionData().getFirst()));
@@ -115,19 +93,19 @@ class ClusterTest {
             assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), refused.errorCode());
             assertEquals(places.leaderId, refused.currentLeader().leaderId());
             var endpoint = Objects.requireNonNull(answer.data().nodeEndpoints().find(places.leaderId));
-            assertEquals(places.leader.port(), endpoint.port());
+            assertEquals(KafkaSide.of(places.leader).port(), endpoint.port());
             assertEquals(1, answer.data().nodeEndpoints().size());
             var fetched = Samples.fetched(client, TOPIC);
             assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), fetched.errorCode());
             assertEquals(places.leaderId, fetched.currentLeader().leaderId());
             var version = ApiKeys.FETCH.latestVersion();
-            var byId = TopicIds.with(places.other.topicId(TOPIC), Samples.fetch(TOPIC, 0));
+            var byId = TopicIds.with(KafkaSide.topicId(places.other, TOPIC), Samples.fetch(TOPIC, 0));
             var endpoints = ((FetchResponse) client.ask(ApiKeys.FETCH, version, byId))
                     .data()
                     .nodeEndpoints();
             assertEquals(1, endpoints.size());
             var told = Objects.requireNonNull(endpoints.find(places.leaderId));
-            assertEquals(places.leader.port(), told.port());
+            assertEquals(KafkaSide.of(places.leader).port(), told.port());
             assertEquals("rack-" + places.leaderId, told.rack());
         }
     }
@@ -137,8 +115,8 @@ class ClusterTest {
     void sendsReadersToTheReplicaInTheirRack() throws IOException {
         var places = places(0);
         var near = places.leaderId % BROKERS + 1;
-        try (var client = places.leader.connect();
-                var follower = places.other.connect()) {
+        try (var client = Wire.to(places.leader);
+                var follower = Wire.to(places.other)) {
             client.ask(ApiKeys.PRODUCE, 12, Samples.produce(TOPIC, -1, Samples.records("value")));
             var request = Samples.fetch(TOPIC, 0)
                     .setRackId("rack-" + near)
@@ -155,7 +133,7 @@ class ClusterTest {
                         && Samples.values((Records) read.records()).equals(List.of("value"));
             });
         }
-        try (var consumer = KafkaClients.consumer(nodes.getFirst(), Map.of("client.rack", "rack-" + near))) {
+        try (var consumer = KafkaClients.consumer(cluster.node(1), Map.of("client.rack", "rack-" + near))) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
             assertEquals("value", KafkaClients.poll(consumer, 1).getFirst().value());
         }
@@ -177,11 +155,11 @@ class ClusterTest {
                 .mapToObj(number -> new TopicPartition(TOPIC, number))
                 .toList();
         var sent = new ArrayList<Future<RecordMetadata>>();
-        try (var producer = KafkaClients.producer(nodes.getFirst(), Map.of("batch.size", 200));
-                var consumer = KafkaClients.consumer(nodes.getFirst(), Map.of())) {
+        try (var producer = KafkaClients.producer(cluster.node(1), Map.of("batch.size", 200));
+                var consumer = KafkaClients.consumer(cluster.node(1), Map.of())) {
             for (var number = 0; number < 3_000; number++) {
                 if (number == 1_000) {
-                    nodes.removeLast().close();
+                    cluster.stop(BROKERS);
                 }
                 sent.add(producer.send(new ProducerRecord<>(TOPIC, number % BROKERS, null, Integer.toString(number))));
             }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What Kafka's own client for administration finds out.
 class ClusterViewTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
-        admin = Admin.create(Map.of("bootstrap.servers", node.address()));
+        node = KafkaSetup.in(folder).start();
+        admin = Admin.create(Map.of("bootstrap.servers", KafkaSide.of(node).address()));
     }
 
     @AfterAll
@@ -45,7 +46,7 @@ class ClusterViewTest {
     void describesTheCluster() throws Exception {
         var cluster = admin.describeCluster();
         assertEquals(1, cluster.nodes().get().size());
-        assertEquals(node.address(), address(cluster.controller().get()));
+        assertEquals(KafkaSide.of(node).address(), address(cluster.controller().get()));
         assertTrue(!cluster.clusterId().get().isEmpty());
     }
 
@@ -58,7 +59,8 @@ class ClusterViewTest {
         node.create("orders", 3);
         var found = only(admin.describeTopics(List.of("orders")).allTopicNames().get());
         assertEquals(3, found.partitions().size());
-        assertEquals(node.address(), address(found.partitions().get(2).leader()));
+        assertEquals(
+                KafkaSide.of(node).address(), address(found.partitions().get(2).leader()));
         assertTrue(admin.listTopics().names().get().contains("orders"));
         var byId = admin.describeTopics(TopicCollection.ofTopicIds(List.of(found.topicId())));
         assertEquals("orders", only(byId.allTopicIds().get()).name());

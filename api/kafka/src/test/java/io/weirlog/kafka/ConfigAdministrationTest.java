@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -44,17 +44,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigAdministrationTest {
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
 
-    private static KafkaNode node;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        var config = KafkaNode.config(folder).withFlag(ConfigKeys.NUM_PARTITIONS, "4");
-        node = KafkaNode.start(new ConfigSources(
-                config.file(),
-                Map.of("WEIRLOG_TOPIC_DEFAULTS_MAX_MESSAGE_BYTES", "500000"),
-                config.flags(),
-                config.commandDefaults()));
+        node = KafkaSetup.in(folder)
+                .with(ConfigKeys.NUM_PARTITIONS, "4")
+                .withVariable("WEIRLOG_TOPIC_DEFAULTS_MAX_MESSAGE_BYTES", "500000")
+                .start();
         admin = Admins.of(node);
     }
 
@@ -114,7 +112,7 @@ class ConfigAdministrationTest {
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName("filtered")
                         .setConfigurationKeys(wanted)));
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = (DescribeConfigsResponse) client.ask(ApiKeys.DESCRIBE_CONFIGS, 4, request);
             return answer.data().results().getFirst().configs().stream()
                     .map(DescribeConfigsResourceResult::name)
@@ -216,7 +214,7 @@ class ConfigAdministrationTest {
                 .add(new AlterConfigsRequestData.AlterableConfig().setName(name).setValue(value));
         var request = new AlterConfigsRequestData();
         request.resources().add(resource);
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var counts = client.ask(ApiKeys.ALTER_CONFIGS, 2, request).errorCounts();
             assertEquals(1, counts.size());
             return counts.keySet().iterator().next();

@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,12 +28,12 @@ class ConsumerHeartbeatsTest {
     private static final String GROUP = "readers";
 
     private Path folder;
-    private KafkaNode node;
+    private TestNode node;
 
     @BeforeEach
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 2);
         node.create("another", 1);
         GroupSamples.make(node);
@@ -59,7 +60,7 @@ class ConsumerHeartbeatsTest {
     }
 
     private ConsumerGroupHeartbeatResponseData send(ConsumerGroupHeartbeatRequestData request) throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             return ((ConsumerGroupHeartbeatResponse) client.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request)).data();
         }
     }
@@ -138,7 +139,7 @@ class ConsumerHeartbeatsTest {
     void goesOnAfterARestart() throws Exception {
         var one = ask(first("one"));
         node.close();
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         var answer = new AtomicReference<ConsumerGroupHeartbeatResponseData>();
         await(() -> {
             answer.set(send(beat("one", one.memberEpoch())));

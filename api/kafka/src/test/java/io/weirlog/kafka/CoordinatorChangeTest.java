@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,8 +30,8 @@ class CoordinatorChangeTest {
     private record Coordinated(String group, int broker) {}
 
     /// A group whose coordinator may go.
-    private static Coordinated group(KafkaNode node) throws IOException {
-        try (var client = node.connect()) {
+    private static Coordinated group(TestNode node) throws IOException {
+        try (var client = Wire.to(node)) {
             for (var number = 0; ; number++) {
                 var group = "readers-" + number;
                 var found = coordinator(client, group);
@@ -56,8 +57,8 @@ class CoordinatorChangeTest {
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void noOffsetIsLost(String protocol, @TempDir Path folder) throws Exception {
-        try (var cluster = new KafkaCluster(folder, 3)) {
-            cluster.node(CONTROLLER).client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, 3, Map.of()));
+        try (var cluster = KafkaSetup.cluster(folder, 3).startAll()) {
+            cluster.node(CONTROLLER).client().admin().createTopic(new NewTopic(TOPIC, PARTITIONS, 3, Map.of()));
             var coordinated = group(cluster.node(CONTROLLER));
             var configs = Map.<String, Object>of("group.protocol", protocol, "auto.commit.interval.ms", 100);
             var written = new ArrayList<>(KafkaClients.write(cluster.node(CONTROLLER), TOPIC, PARTITIONS, 0, 300));
@@ -66,7 +67,7 @@ class CoordinatorChangeTest {
                 var other = members.add(TOPIC, Map.of());
                 members.untilShared(PARTITIONS);
                 members.until("all is read", () -> Members.read(one, other).size() >= 300);
-                cluster.node(coordinated.broker()).close();
+                cluster.stop(coordinated.broker());
                 written.addAll(KafkaClients.write(cluster.node(CONTROLLER), TOPIC, PARTITIONS, 300, 600));
                 members.until("it goes on", () -> Members.read(one, other).size() >= 600);
                 members.untilShared(PARTITIONS);

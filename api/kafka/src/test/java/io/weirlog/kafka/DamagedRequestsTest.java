@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -28,11 +29,11 @@ class DamagedRequestsTest {
     private static final int COUNT = Integer.getInteger("weirlog.fuzz.requests", 2_000);
     private static final int LAST = 123_456_789;
 
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 1);
     }
 
@@ -48,14 +49,14 @@ class DamagedRequestsTest {
         var requests = requests();
         for (var i = 0; i < COUNT; i++) {
             var damaged = damage(requests.get(random.nextInt(requests.size())).clone(), random);
-            try (var client = node.connect()) {
+            try (var client = Wire.to(node)) {
                 client.send(Wire.framed(ByteBuffer.wrap(damaged)));
                 awaitAnswerOrEnd(client);
             } catch (IOException e) {
                 throw new AssertionError("seed " + seed + ", request " + i, e);
             }
         }
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = client.ask(ApiKeys.METADATA, 12, Samples.request(ApiKeys.METADATA, 12));
             // A damaged request may be a valid one, and delete the topic.
             assertTrue(
@@ -67,7 +68,7 @@ class DamagedRequestsTest {
 
     private static List<byte[]> requests() {
         var requests = new ArrayList<byte[]>();
-        for (var api : node.apis().rows()) {
+        for (var api : KafkaSide.of(node).apis().rows()) {
             for (int version = api.from(); version <= api.to(); version++) {
                 var header = new RequestHeader(api.key(), (short) version, "damaged", 1);
                 var body = Samples.request(api.key(), version);

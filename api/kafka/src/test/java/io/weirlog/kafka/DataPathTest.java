@@ -9,6 +9,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class DataPathTest {
     private static final int COUNT = 500;
     private static final long TIME = 1_700_000_000_000L;
 
-    private static KafkaNode node;
+    private static TestNode node;
 
     /// A record as both kinds of clients see it.
     private record Seen(long offset, String key, String value, long time, List<RecordHeader> headers) {
@@ -92,7 +93,7 @@ class DataPathTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
     }
 
     @AfterAll
@@ -128,7 +129,7 @@ class DataPathTest {
         var options = ConsumerOptions.builder()
                 .partition(topic, 0, StartAt.earliest())
                 .build();
-        try (var consumer = node.client.consumer(options)) {
+        try (var consumer = node.client().consumer(options)) {
             while (found.size() < COUNT) {
                 var records = consumer.poll(Duration.ofSeconds(30));
                 assertEquals(false, records.isEmpty(), () -> "only these came: " + found);
@@ -143,8 +144,8 @@ class DataPathTest {
     void recordsOfGrpcAreReadByKafka(Compression codec) {
         var topic = "written-by-grpc-" + codec.name().toLowerCase(java.util.Locale.ROOT);
         node.create(topic, 1);
-        try (var producer = node.client.producer(
-                ProducerOptions.builder().compression(codec).build())) {
+        try (var producer = node.client()
+                .producer(ProducerOptions.builder().compression(codec).build())) {
             ALL.stream()
                     .map(record -> producer.send(record.forGrpc(topic)))
                     .toList()
@@ -192,7 +193,8 @@ class DataPathTest {
     void findsTheRecordWithTheLatestTime() throws Exception {
         node.create("unordered", 1);
         try (var producer = KafkaClients.producer(node, Map.of());
-                var admin = Admin.create(Map.of("bootstrap.servers", node.address()))) {
+                var admin = Admin.create(
+                        Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
             for (var time : List.of(TIME, TIME + 9, TIME + 3)) {
                 producer.send(new ProducerRecord<>("unordered", 0, time, "key", "value"))
                         .get();
@@ -211,7 +213,8 @@ class DataPathTest {
     void findsNothingInTieredStorage() throws Exception {
         node.create("local", 1);
         try (var producer = KafkaClients.producer(node, Map.of());
-                var admin = Admin.create(Map.of("bootstrap.servers", node.address()))) {
+                var admin = Admin.create(
+                        Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
             producer.send(new ProducerRecord<>("local", "value")).get();
             var partition = new TopicPartition("local", 0);
             for (var place : List.of(OffsetSpec.latestTiered(), OffsetSpec.earliestPendingUpload())) {

@@ -20,10 +20,14 @@ class DocumentedApisTest {
         var page = Files.readString(PAGE);
         var begin = page.indexOf(HEAD) + HEAD.length();
         var table = page.substring(begin, page.indexOf("\n\n", begin - 1) + 1);
-        try (var node = KafkaNode.start(folder)) {
-            var served = node.apis().rows().stream()
+        try (var node = KafkaSetup.in(folder).start()) {
+            var served = KafkaSide.of(node).apis().rows().stream()
                     .map(api -> "| " + api.key().id + " | " + api.key().name + " | " + versions(api) + " | "
-                            + node.rights().find(api.key()).orElseThrow().text() + " |\n")
+                            + KafkaSide.of(node)
+                                    .rights()
+                                    .find(api.key())
+                                    .orElseThrow()
+                                    .text() + " |\n")
                     .collect(Collectors.joining());
             assertEquals(served, table, () -> "write this into " + PAGE + ":\n" + served);
         }

@@ -22,11 +22,11 @@ class EndedLoginTest {
     void aWaitingFetchGetsNoRecordThatIsWrittenAfterItsTokenWasRevoked(@TempDir Path folder) throws Exception {
         var rights = new SomeRights();
         rights.give(Set.of(new Need(Operation.READ, ResourceType.TOPIC)));
-        try (var node = KafkaNode.guarded(folder, rights);
-                var client = node.connect();
-                var producer = node.client.producer()) {
+        try (var node = KafkaSetup.guarded(folder, rights).start();
+                var client = Wire.to(node);
+                var producer = node.client().producer()) {
             node.create("orders", 1);
-            var access = node.client.admin().access();
+            var access = node.client().admin().access();
             var token = access.createToken("ann", Duration.ofHours(1), "");
             assertEquals(Errors.NONE, Logged.in(client, token.text()).error());
             client.send(

@@ -6,6 +6,7 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.kafka.ApiRight.Need;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,14 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node with `auth.mode=on`. What Kafka's clients ask of its services is judged a second time there, by another
 /// table.
 class EnforcedRightsTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static String token;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.enforcing(folder);
+        node = KafkaSetup.enforcing(folder).start();
         node.create(Samples.TOPIC, 2);
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         access.createUser("ann", "secret".toCharArray());
         token = access.createToken("ann", Duration.ofHours(1), "").text();
         access.alterRules(List.of(), everything(), true);
@@ -59,9 +60,9 @@ class EnforcedRightsTest {
 
     @Test
     void whatTheTableNamesIsEnough() throws IOException {
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         for (var one : RightsCase.all(node)) {
-            var rules = node.rights().find(one.api().key()).orElseThrow().needs().stream()
+            var rules = KafkaSide.of(node).rights().find(one.api().key()).orElseThrow().needs().stream()
                     .map(EnforcedRightsTest::rule)
                     .toList();
             access.alterRules(List.of(), rules, true);

@@ -36,11 +36,11 @@ class ExternalPortTest {
         var ports = FreePorts.next(2);
         var inside = "127.0.0.1:" + ports.getFirst();
         var outside = "localhost:" + ports.getLast();
-        var config = KafkaNode.config(folder)
-                .withFlag(ConfigKeys.KAFKA_PORT, ports.getFirst().toString())
-                .withFlag(ConfigKeys.KAFKA_EXTERNAL_PORT, ports.getLast().toString())
-                .withFlag(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost");
-        try (var node = KafkaNode.start(config)) {
+        var setup = KafkaSetup.in(folder)
+                .with(ConfigKeys.KAFKA_PORT, ports.getFirst().toString())
+                .with(ConfigKeys.KAFKA_EXTERNAL_PORT, ports.getLast().toString())
+                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost");
+        try (var node = setup.start()) {
             node.create("orders", 1);
             assertEquals(inside, toldAt(inside));
             assertEquals(outside, toldAt(outside));
@@ -54,11 +54,11 @@ class ExternalPortTest {
     @Test
     void eachPortIsMeasuredAndListsItsOwnClients(@TempDir Path folder) throws Exception {
         var ports = FreePorts.next(3);
-        var config = KafkaNode.config(folder)
-                .withFlag(ConfigKeys.KAFKA_PORT, ports.get(0).toString())
-                .withFlag(ConfigKeys.KAFKA_EXTERNAL_PORT, ports.get(1).toString())
-                .withFlag(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
-                .withFlag(ConfigKeys.HTTP_PORT, ports.get(2).toString());
+        var setup = KafkaSetup.in(folder)
+                .with(ConfigKeys.KAFKA_PORT, ports.get(0).toString())
+                .with(ConfigKeys.KAFKA_EXTERNAL_PORT, ports.get(1).toString())
+                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
+                .with(ConfigKeys.HTTP_PORT, ports.get(2).toString());
         var metrics = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
                 .build();
         var clients = HttpRequest.newBuilder(metrics.uri().resolve("/v1/ClusterService/ListClients"))
@@ -66,10 +66,10 @@ class ExternalPortTest {
                 .POST(HttpRequest.BodyPublishers.ofString("{}"))
                 .build();
         try (var http = HttpClient.newHttpClient();
-                var node = KafkaNode.start(config);
+                var node = setup.start();
                 var inside = new Wire(ports.get(0));
-                var outside = new Wire(node.port());
-                var another = new Wire(node.port())) {
+                var outside = new Wire(KafkaSide.of(node).port());
+                var another = new Wire(KafkaSide.of(node).port())) {
             for (var client : List.of(inside, outside, another)) {
                 client.ask(ApiKeys.API_VERSIONS, 0, Samples.request(ApiKeys.API_VERSIONS, 0));
             }

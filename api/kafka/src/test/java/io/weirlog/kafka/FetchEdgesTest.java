@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -36,17 +37,17 @@ class FetchEdgesTest {
     private static final int BATCH_VALUE_CHARS = 30_000;
     private static final String TOPIC = "fetched";
 
-    private static KafkaNode node;
+    private static TestNode node;
     private static Path data;
 
     /// Two batches in each of two partitions.
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException, IOException {
         data = folder;
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(TOPIC, 2);
         node.create("empty", 1);
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             for (var partition = 0; partition < 2; partition++) {
                 for (var batch = 0; batch < 2; batch++) {
                     var request = Samples.produce(TOPIC, -1, Samples.records("v".repeat(BATCH_VALUE_CHARS)));
@@ -78,7 +79,7 @@ class FetchEdgesTest {
     }
 
     private static List<PartitionData> ask(FetchRequestData request) throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = (FetchResponse) client.ask(ApiKeys.FETCH, VERSION, request);
             assertEquals(Errors.NONE, answer.error());
             return answer.data().responses().getFirst().partitions();
@@ -104,7 +105,7 @@ class FetchEdgesTest {
     @Test
     void readsOlderSegmentsAndTheActiveOne() throws IOException {
         node.create("rolled", 1, Map.of("segment.bytes", "1048576"));
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             for (var batch = 0; batch < 3; batch++) {
                 client.ask(
                         ApiKeys.PRODUCE, VERSION, Samples.produce("rolled", -1, Samples.records("v".repeat(600_000))));
@@ -134,7 +135,7 @@ class FetchEdgesTest {
         node.create("many", 10);
         var partitions = new ArrayList<FetchPartition>();
         var values = new ArrayList<List<String>>();
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             for (var partition = 0; partition < 10; partition++) {
                 var value = Integer.toString(partition).repeat(10_000);
                 var request = Samples.produce("many", -1, Samples.records(value));
@@ -186,7 +187,7 @@ class FetchEdgesTest {
     void endsTheConnectionIfAFileIsCutShort() throws IOException {
         var others = segments();
         node.create("cut", 1);
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             client.ask(
                     ApiKeys.PRODUCE,
                     VERSION,
@@ -210,7 +211,7 @@ class FetchEdgesTest {
 
     @Test
     void hasNoSessions() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var request = Samples.fetch(TOPIC, 0).setSessionId(5).setSessionEpoch(1);
             var answer = (FetchResponse) client.ask(ApiKeys.FETCH, VERSION, request);
             assertEquals(Errors.FETCH_SESSION_ID_NOT_FOUND, answer.error());

@@ -15,10 +15,10 @@ class FirstGenerationTest {
 
     @Test
     void waitsForFurtherMembers(@TempDir Path folder) throws Exception {
-        var config = KafkaNode.config(folder).withFlag(ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "3000");
-        try (var node = KafkaNode.start(config);
-                var one = node.connect();
-                var other = node.connect()) {
+        var setup = KafkaSetup.in(folder).with(ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "3000");
+        try (var node = setup.start();
+                var one = Wire.to(node);
+                var other = Wire.to(node)) {
             node.create(Samples.TOPIC, 1);
             GroupSamples.make(node);
             var first = one.send(ApiKeys.JOIN_GROUP, VERSION, GroupSamples.join("together", ""));

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.weirlog.client.AccessRule;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,13 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two users write to one partition, and neither can use the other's producer id.
 @Timeout(60)
 class ForeignProducersTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static String bobsToken;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.enforcing(folder);
-        var access = node.client.admin().access();
+        node = KafkaSetup.enforcing(folder).start();
+        var access = node.client().admin().access();
         access.createUser("ann", "secret".toCharArray());
         access.createUser("bob", "secret".toCharArray());
         bobsToken = access.createToken("bob", Duration.ofHours(1), "").text();
@@ -66,15 +68,15 @@ class ForeignProducersTest {
     }
 
     private static RecordBatch firstBatch(String topic) throws IOException {
-        try (var client = node.connect()) {
-            Logged.in(client, KafkaNode.ADMIN_TOKEN);
+        try (var client = Wire.to(node)) {
+            Logged.in(client, NodeSetup.ADMIN_TOKEN);
             var records = (MemoryRecords) Samples.fetched(client, topic).records();
             return records.batches().iterator().next();
         }
     }
 
     private static Errors asBob(ProduceRequestData request) throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             Logged.in(client, bobsToken);
             var answer = (ProduceResponseData)
                     client.ask(ApiKeys.PRODUCE, 12, request).data();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -44,14 +45,14 @@ class GroupAdministrationTest {
     private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);
     private static final TopicPartition SECOND = new TopicPartition(TOPIC, 1);
 
-    private static KafkaNode node;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(TOPIC, 2);
-        admin = Admin.create(Map.of("bootstrap.servers", node.address()));
+        admin = Admin.create(Map.of("bootstrap.servers", KafkaSide.of(node).address()));
     }
 
     @AfterAll

@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,11 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Requests about groups of which not all, or nothing, can be done.
 class GroupEdgesTest {
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 2);
         GroupSamples.make(node);
     }
@@ -53,7 +54,7 @@ class GroupEdgesTest {
                 .setTopics(List.of(
                         new OffsetCommitRequestTopic().setName("nothing").setPartitions(List.of(offset(0, ""))),
                         new OffsetCommitRequestTopic().setName(Samples.TOPIC).setPartitions(known)));
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = (OffsetCommitResponse) client.ask(ApiKeys.OFFSET_COMMIT, 9, request);
             var errors = answer.data().topics().stream()
                     .flatMap(topic -> topic.partitions().stream())
@@ -71,7 +72,7 @@ class GroupEdgesTest {
 
     @Test
     void aJoinThatMakesNoSense() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var hasty = GroupSamples.join("edges", "").setSessionTimeoutMs(1);
             assertEquals(Errors.INVALID_SESSION_TIMEOUT, joined(client, hasty));
             assertEquals(Errors.INVALID_GROUP_ID, joined(client, GroupSamples.join("", "")));
@@ -87,7 +88,7 @@ class GroupEdgesTest {
 
     @Test
     void whatIsNotThere() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var leave = GroupSamples.leave("edges", "nobody", 0);
             assertEquals(
                     Errors.UNKNOWN_MEMBER_ID,

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import io.weirlog.server.fixture.TestNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,12 +40,12 @@ final class GroupSamples {
     private GroupSamples() {}
 
     /// Makes the groups that there are requests about.
-    static void make(KafkaNode node) throws ExecutionException, InterruptedException {
+    static void make(TestNode node) throws ExecutionException, InterruptedException {
         make(node, Map.of());
     }
 
     /// @param login of the client that makes them
-    static void make(KafkaNode node, Map<String, Object> login) throws ExecutionException, InterruptedException {
+    static void make(TestNode node, Map<String, Object> login) throws ExecutionException, InterruptedException {
         try (var admin = Admins.of(node, login)) {
             var offsets = Map.of(new TopicPartition(Samples.TOPIC, 0), new OffsetAndMetadata(1));
             admin.alterConsumerGroupOffsets(GROUP, offsets).all().get();

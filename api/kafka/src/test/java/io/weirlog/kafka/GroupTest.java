@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GroupTest {
     private static final int PARTITIONS = 6;
 
-    private static KafkaNode node;
+    private static TestNode node;
 
     /// How partitions are assigned: by a member, or by the coordinator (KIP-848).
     enum Way {
@@ -55,7 +56,7 @@ class GroupTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
     }
 
     @AfterAll

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,13 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// The assignments of a group reveal no topic to a user who may not see it.
 @Timeout(60)
 class HiddenAssignmentsTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static String token;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.enforcing(folder);
-        var access = node.client.admin().access();
+        node = KafkaSetup.enforcing(folder).start();
+        var access = node.client().admin().access();
         access.createUser("ann", "secret".toCharArray());
         token = access.createToken("ann", Duration.ofHours(1), "").text();
         access.alterRules(List.of(), EnforcedRightsTest.everything(), true);
@@ -55,7 +56,7 @@ class HiddenAssignmentsTest {
 
     private static void hide(String topic) {
         var rule = AccessRule.allow("ann", AccessOperation.ALL, ResourceType.TOPIC, topic);
-        node.client.admin().access().alterRules(List.of(), List.of(rule.denied()), true);
+        node.client().admin().access().alterRules(List.of(), List.of(rule.denied()), true);
     }
 
     private static ConsumerGroupHeartbeatResponseData beat(Wire client, ConsumerGroupHeartbeatRequestData request)
@@ -67,7 +68,7 @@ class HiddenAssignmentsTest {
     /// A member sends its pattern only when it joins.
     @Test
     void aTopicThatMatchesThePatternOfAMemberLater() throws Exception {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             Logged.in(client, token);
             var member =
                     new ConsumerGroupHeartbeatRequestData().setGroupId("shops").setMemberId("member");
@@ -100,9 +101,9 @@ class HiddenAssignmentsTest {
         node.create("open", 1);
         node.create("payroll", 1);
         var configs = new HashMap<>(Logged.scram("SCRAM-SHA-256", "ann", "secret"));
-        configs.put("bootstrap.servers", node.address());
+        configs.put("bootstrap.servers", KafkaSide.of(node).address());
         try (var admin = Admin.create(configs);
-                var client = node.connect()) {
+                var client = Wire.to(node)) {
             configs.put("group.id", "readers");
             configs.put("enable.auto.commit", "false");
             try (var consumer = KafkaClients.consumer(node, configs)) {

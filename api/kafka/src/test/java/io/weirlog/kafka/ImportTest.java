@@ -11,6 +11,7 @@ import io.weirlog.client.PartitionImport;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.ImportedBatches;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
@@ -36,11 +37,11 @@ class ImportTest {
     @TempDir
     private static Path folder;
 
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new KafkaCluster(folder, BROKERS);
+        cluster = KafkaSetup.cluster(folder, BROKERS).startAll();
     }
 
     @AfterAll
@@ -49,12 +50,12 @@ class ImportTest {
     }
 
     private static PartitionRef importing(String topic) {
-        cluster.node(1).client.admin().createTopic(new NewTopic(topic, 1, BROKERS, Map.of("importing", "true")));
+        cluster.node(1).client().admin().createTopic(new NewTopic(topic, 1, BROKERS, Map.of("importing", "true")));
         return new PartitionRef(topic, 0);
     }
 
     private static void open(String topic) {
-        cluster.node(1).client.admin().alterTopic(topic, Map.of(), Set.of("importing"));
+        cluster.node(1).client().admin().alterTopic(topic, Map.of(), Set.of("importing"));
     }
 
     /// Ten offsets with three records.
@@ -66,7 +67,7 @@ class ImportTest {
     @Test
     void othersWriteOnlyOnceItIsOpen() throws Exception {
         var partition = importing("closed");
-        var client = cluster.node(1).client;
+        var client = cluster.node(1).client();
         try (var producer = client.producer();
                 var kafka = KafkaClients.producer(cluster.node(2), Map.of())) {
             var refused = assertInstanceOf(
@@ -102,7 +103,7 @@ class ImportTest {
     @Test
     void whatIsTakenByOtherBatchesIsRefused() {
         var partition = importing("taken");
-        var client = cluster.node(1).client;
+        var client = cluster.node(1).client();
         try (var copy = client.importTo(partition, 0);
                 var other = client.importTo(partition, 0)) {
             append(copy);
@@ -118,7 +119,7 @@ class ImportTest {
     @Test
     void anImportOutlivesItsLeaders() throws Exception {
         var partition = importing("moving");
-        var client = cluster.node(1).client;
+        var client = cluster.node(1).client();
         var batches = 3_000;
         var drained = OptionalInt.empty();
         try (var copy = client.importTo(partition, 0)) {
@@ -159,7 +160,7 @@ class ImportTest {
     @Test
     void toolsCommitForGroupsWithTheirNotes() {
         var partition = importing("read");
-        var client = cluster.node(1).client;
+        var client = cluster.node(1).client();
         try (var copy = client.importTo(partition, 0)) {
             append(copy);
             copy.flush();

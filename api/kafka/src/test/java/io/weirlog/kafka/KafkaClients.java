@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import io.weirlog.server.fixture.TestNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,14 +24,14 @@ final class KafkaClients {
 
     private KafkaClients() {}
 
-    static Producer<String, String> producer(KafkaNode node, Map<String, Object> configs) {
+    static Producer<String, String> producer(TestNode node, Map<String, Object> configs) {
         var all = new HashMap<String, Object>(configs);
-        all.put("bootstrap.servers", node.address());
+        all.put("bootstrap.servers", KafkaSide.of(node).address());
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
     /// Writes numbers to the first partitions in turn, and returns them as they are read.
-    static List<String> write(KafkaNode node, String topic, int partitions, int from, int to) {
+    static List<String> write(TestNode node, String topic, int partitions, int from, int to) {
         var values = IntStream.range(from, to).mapToObj(Integer::toString).toList();
         try (var producer = producer(node, Map.of())) {
             for (var number = from; number < to; number++) {
@@ -40,15 +41,15 @@ final class KafkaClients {
         return values;
     }
 
-    static Consumer<String, String> consumer(KafkaNode node, Map<String, Object> configs) {
+    static Consumer<String, String> consumer(TestNode node, Map<String, Object> configs) {
         var all = new HashMap<String, Object>(Map.of("auto.offset.reset", "earliest"));
         all.putAll(configs);
-        all.put("bootstrap.servers", node.address());
+        all.put("bootstrap.servers", KafkaSide.of(node).address());
         return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
     }
 
     /// The first records of a partition.
-    static List<ConsumerRecord<String, String>> read(KafkaNode node, String topic, int count) {
+    static List<ConsumerRecord<String, String>> read(TestNode node, String topic, int count) {
         try (var consumer = consumer(node, Map.of())) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             return poll(consumer, count);

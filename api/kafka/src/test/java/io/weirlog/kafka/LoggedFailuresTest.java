@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -36,15 +37,15 @@ class LoggedFailuresTest {
     private Path folder;
 
     private final LogLines log = LogLines.collect();
-    private KafkaNode node;
+    private TestNode node;
     private Wire client;
 
     /// Each test has a node of its own, with unused budgets.
     @BeforeEach
     void start() throws NodeStartException, IOException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(TOPIC, 1);
-        client = node.connect();
+        client = Wire.to(node);
     }
 
     @AfterEach

@@ -10,6 +10,7 @@ import io.weirlog.kafka.ApiRight.Need;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ class LoginTest {
     private static final SomeRights RIGHTS = new SomeRights();
     private static final Duration LIFETIME = Duration.ofHours(1);
 
-    private static KafkaNode node;
+    private static TestNode node;
     private static String token;
     private static String another;
 
@@ -49,9 +50,9 @@ class LoginTest {
                 new Need(Operation.DESCRIBE, ResourceType.TOPIC),
                 new Need(Operation.READ, ResourceType.TOPIC),
                 new Need(Operation.WRITE, ResourceType.TOPIC)));
-        node = KafkaNode.guarded(folder, RIGHTS);
+        node = KafkaSetup.guarded(folder, RIGHTS).start();
         node.create(Samples.TOPIC, 1);
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         access.createUser("ann", "secret".toCharArray());
         token = access.createToken("ann", LIFETIME, "").text();
         another = access.createToken("bob", LIFETIME, "").text();
@@ -90,7 +91,7 @@ class LoginTest {
 
     @Test
     void nothingElseIsServedBefore() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             client.ask(ApiKeys.API_VERSIONS, 4, Samples.request(ApiKeys.API_VERSIONS, 4));
             client.send(ApiKeys.METADATA, 12, Samples.request(ApiKeys.METADATA, 12));
             assertTrue(client.isClosed());
@@ -100,7 +101,7 @@ class LoginTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void aTokenCountsUntilItExpires(int version) throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             Logged.handshake(client, 1, "OAUTHBEARER");
             var told = Logged.send(client, version, Logged.bearer(token));
             assertEquals(Errors.NONE, told.error(), told.errorMessage());
@@ -122,7 +123,7 @@ class LoginTest {
     /// As Kafka's brokers allow. What is sent together is read at once here.
     @Test
     void aRequestMayFollowTheLoginAtOnce() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             Logged.handshake(client, 1, "OAUTHBEARER");
             var login = client.header(ApiKeys.SASL_AUTHENTICATE, 2);
             var lookup = client.header(ApiKeys.METADATA, 12);
@@ -138,9 +139,9 @@ class LoginTest {
 
     @Test
     void aRevokedTokenEndsItsConnections() throws IOException {
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         var revoked = access.createToken("ann", LIFETIME, "");
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             Logged.in(client, revoked.text());
             assertSeesTopic(client);
             access.createUser("eve", "of no concern".toCharArray());
@@ -153,7 +154,7 @@ class LoginTest {
 
     @Test
     void aConnectionStaysWithItsUser() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             assertEquals(Errors.NONE, Logged.in(client, token).error());
             assertEquals(
                     Errors.SASL_AUTHENTICATION_FAILED,
@@ -165,13 +166,13 @@ class LoginTest {
     /// As behind version 0 of the handshake, which clients before Kafka 1.0 send.
     @Test
     void messagesComeWithoutHeadersFromOldClients() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             assertEquals(Errors.NONE, Logged.handshake(client, 0, "OAUTHBEARER").error());
             client.send(Wire.framed(ByteBuffer.wrap(Logged.bearer(token))));
             assertEquals(0, client.readFrame().remaining());
             assertSeesTopic(client);
         }
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             Logged.handshake(client, 0, "OAUTHBEARER");
             client.send(Wire.framed(ByteBuffer.wrap(Logged.bearer("unknown"))));
             assertTrue(client.isClosed());
@@ -180,7 +181,7 @@ class LoginTest {
 
     @Test
     void noPasswordIsAskedForWithoutTls() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = Logged.handshake(client, 1, "PLAIN");
             assertEquals(Errors.UNSUPPORTED_SASL_MECHANISM, answer.error());
             assertEquals(List.of("SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"), answer.enabledMechanisms());
@@ -194,7 +195,7 @@ class LoginTest {
     @ValueSource(strings = {"", "n", "n,,", "n,a=bob,\u0001auth=Bearer x\u0001\u0001", "y,,\u0001auth=Bearer x\u0001"})
     void nonsenseIsRefused(String message) throws IOException {
         for (var mechanism : List.of("OAUTHBEARER", "SCRAM-SHA-256")) {
-            try (var client = node.connect()) {
+            try (var client = Wire.to(node)) {
                 Logged.handshake(client, 1, mechanism);
                 assertEquals(
                         Errors.SASL_AUTHENTICATION_FAILED,
@@ -207,7 +208,7 @@ class LoginTest {
     /// It would take memory before anybody knows for whom.
     @Test
     void aLargeRequestIsNotWaitedFor() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             client.send(ByteBuffer.allocate(Integer.BYTES).putInt(100_000).array());
             assertTrue(client.isClosed());
         }

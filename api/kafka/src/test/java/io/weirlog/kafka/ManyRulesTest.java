@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,13 +34,13 @@ class ManyRulesTest {
     /// The node may propose commands of its own meanwhile.
     private static final int CHANGES_MAX = 5;
 
-    private static KafkaNode node;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.enforcing(folder);
-        var access = node.client.admin().access();
+        node = KafkaSetup.enforcing(folder).start();
+        var access = node.client().admin().access();
         access.createUser("ops", "secret".toCharArray());
         var all = AccessRule.allow(
                 "ops", AccessOperation.ALL, io.weirlog.client.ResourceType.CLUSTER, AccessRule.CLUSTER);
@@ -72,11 +73,15 @@ class ManyRulesTest {
     }
 
     private static int count(String user) {
-        return node.client.admin().access().listRules(Optional.of(user)).size();
+        return node.client().admin().access().listRules(Optional.of(user)).size();
     }
 
     private static long changes() {
-        return node.meters().get("weirlog.metadata.commit").timer().count();
+        return KafkaSide.of(node)
+                .meters()
+                .get("weirlog.metadata.commit")
+                .timer()
+                .count();
     }
 
     private static void assertFewChangesSince(long before) {

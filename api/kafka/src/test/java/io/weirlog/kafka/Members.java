@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static io.weirlog.testing.Await.await;
 
+import io.weirlog.server.fixture.TestNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,12 +24,12 @@ import org.apache.kafka.common.TopicPartition;
 final class Members implements AutoCloseable {
     private static final Duration TURN = Duration.ofMillis(20);
 
-    private final KafkaNode node;
+    private final TestNode node;
     private final Map<String, Object> configs;
     private final List<Member> members = new ArrayList<>();
 
     /// @param node where they begin to look for the cluster
-    Members(KafkaNode node, String group, Map<String, Object> configs) {
+    Members(TestNode node, String group, Map<String, Object> configs) {
         this.node = node;
         this.configs = new HashMap<>(configs);
         this.configs.put("group.id", group);

@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,11 +29,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MembershipVersionsTest {
     private static final byte[] ASSIGNMENT = {3, 4, 5};
 
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 2);
         GroupSamples.make(node);
     }
@@ -50,7 +51,7 @@ class MembershipVersionsTest {
     }
 
     private static int version(ApiKeys key, int version) {
-        var api = node.apis().find(key.id).orElseThrow();
+        var api = KafkaSide.of(node).apis().find(key.id).orElseThrow();
         return Math.clamp(version, api.from(), api.to());
     }
 
@@ -77,7 +78,7 @@ class MembershipVersionsTest {
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
     void aMemberLivesInEach(int version) throws IOException {
         var group = "version " + version;
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var joined = join(client, version, group);
             var member = joined.memberId();
             assertEquals(member, joined.leader());

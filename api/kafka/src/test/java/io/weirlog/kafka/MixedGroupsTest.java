@@ -9,6 +9,7 @@ import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,11 +27,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// One group, and members that speak different protocols: one after the other, and at the same time.
 @Timeout(120)
 class MixedGroupsTest {
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
     }
 
     @AfterAll
@@ -43,8 +44,8 @@ class MixedGroupsTest {
     }
 
     private static GroupConsumer grpc(String group) {
-        return node.client.groupConsumer(
-                GroupOptions.builder(group).topic(group).build());
+        return node.client()
+                .groupConsumer(GroupOptions.builder(group).topic(group).build());
     }
 
     private static List<String> readByGrpc(String group, int count) {

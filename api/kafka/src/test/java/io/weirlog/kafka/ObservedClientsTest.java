@@ -7,6 +7,7 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,19 +18,26 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// With `auth.mode=observe` the node counts every request that `on` would refuse.
 class ObservedClientsTest {
-    private static double refusals(KafkaNode node) {
-        return node.meters().find("weirlog.access.refusals").tag("outcome", "observed").counters().stream()
+    private static double refusals(TestNode node) {
+        return KafkaSide.of(node)
+                .meters()
+                .find("weirlog.access.refusals")
+                .tag("outcome", "observed")
+                .counters()
+                .stream()
                 .mapToDouble(Counter::count)
                 .sum();
     }
 
     @Test
     void aClientWithoutALoginIsCountedThoughARuleAllowsItsRequest(@TempDir Path folder) throws Exception {
-        try (var node = KafkaNode.start(KafkaNode.config(folder).withFlag(ConfigKeys.AUTH_MODE, "observe"));
-                var ann = node.connect();
-                var nobody = node.connect()) {
+        try (var node = KafkaSetup.in(folder)
+                        .with(ConfigKeys.AUTH_MODE, "observe")
+                        .start();
+                var ann = Wire.to(node);
+                var nobody = Wire.to(node)) {
             node.create(Samples.TOPIC, 1);
-            var access = node.client.admin().access();
+            var access = node.client().admin().access();
             var forAll = AccessRule.allow(AccessRule.ANY, AccessOperation.ALL, ResourceType.TOPIC, AccessRule.ANY);
             access.alterRules(List.of(), List.of(forAll), true);
             var token = access.createToken("ann", Duration.ofHours(1), "").text();

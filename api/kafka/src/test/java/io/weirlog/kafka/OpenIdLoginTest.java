@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +80,7 @@ class OpenIdLoginTest {
         return token.getCompactSerialization();
     }
 
-    private static long send(KafkaNode node, String token) throws Exception {
+    private static long send(TestNode node, String token) throws Exception {
         var login = Map.<String, Object>of(
                 "security.protocol",
                 "SASL_PLAINTEXT",
@@ -102,17 +102,14 @@ class OpenIdLoginTest {
         var key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
         key.setKeyId("first");
         var keys = Files.writeString(folder.resolve("keys.json"), new JsonWebKeySet(key).toJson());
-        var admin = Files.writeString(folder.resolve("admin-token"), KafkaNode.ADMIN_TOKEN);
-        var config = KafkaNode.config(folder.resolve("data"))
-                .withFlag(ConfigKeys.AUTH_MODE, "on")
-                .withFlag(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, admin.toString())
-                .withFlag(ConfigKeys.AUTH_OIDC_ISSUER, ISSUER)
-                .withFlag(ConfigKeys.AUTH_OIDC_AUDIENCE, "weirlog")
-                .withFlag(ConfigKeys.AUTH_OIDC_KEYS, keys.toString());
-        try (var node = KafkaNode.start(config, WeirlogClient.builder().token(KafkaNode.ADMIN_TOKEN))) {
+        var setup = KafkaSetup.enforcing(folder)
+                .with(ConfigKeys.AUTH_OIDC_ISSUER, ISSUER)
+                .with(ConfigKeys.AUTH_OIDC_AUDIENCE, "weirlog")
+                .with(ConfigKeys.AUTH_OIDC_KEYS, keys.toString());
+        try (var node = setup.start()) {
             node.create("orders", 1);
             var rule = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "orders");
-            node.client.admin().access().alterRules(List.of(), List.of(rule), true);
+            node.client().admin().access().alterRules(List.of(), List.of(rule), true);
 
             assertEquals(0, send(node, token(key, "weirlog")));
             var refused = assertThrows(ExecutionException.class, () -> send(node, token(key, "another")));

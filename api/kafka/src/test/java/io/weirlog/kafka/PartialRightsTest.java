@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,15 +41,15 @@ class PartialRightsTest {
     private static final List<String> TOPICS = List.of("own-1", "own-2", FOREIGN, "own-3", "own-4");
     private static final String GROUP = "readers";
 
-    private static KafkaNode node;
+    private static TestNode node;
     private static String token;
     private Wire client;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.enforcing(folder);
+        node = KafkaSetup.enforcing(folder).start();
         TOPICS.forEach(topic -> node.create(topic, 1));
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         token = access.createToken("ann", Duration.ofHours(1), "").text();
         access.alterRules(
                 List.of(),
@@ -64,7 +66,7 @@ class PartialRightsTest {
 
     @BeforeEach
     void connect() throws IOException {
-        client = node.connect();
+        client = Wire.to(node);
         Logged.in(client, token);
     }
 
@@ -82,7 +84,8 @@ class PartialRightsTest {
 
     private static Map<String, String> names() {
         return TOPICS.stream()
-                .collect(Collectors.toMap(topic -> node.topicId(topic).toString(), topic -> topic));
+                .collect(
+                        Collectors.toMap(topic -> KafkaSide.topicId(node, topic).toString(), topic -> topic));
     }
 
     @Test
@@ -95,7 +98,7 @@ class PartialRightsTest {
                             .addAll(Samples.produce(topic, -1, Samples.records("in " + version)).topicData().stream()
                                     .map(one -> one.duplicate())
                                     .toList()));
-            written.topicData().forEach(topic -> topic.setTopicId(node.topicId(topic.name())));
+            written.topicData().forEach(topic -> topic.setTopicId(KafkaSide.topicId(node, topic.name())));
             var names = names();
             var errors = new TreeMap<String, Errors>();
             ((ProduceResponse) client.ask(ApiKeys.PRODUCE, version, written))
@@ -110,7 +113,8 @@ class PartialRightsTest {
         for (int version : new int[] {4, 12, 18}) {
             var wanted = Samples.fetch(TOPICS.getFirst(), 0);
             wanted.setTopics(TOPICS.stream()
-                    .map(topic -> Samples.fetch(topic, 0).topics().getFirst().setTopicId(node.topicId(topic)))
+                    .map(topic ->
+                            Samples.fetch(topic, 0).topics().getFirst().setTopicId(KafkaSide.topicId(node, topic)))
                     .toList());
             var names = names();
             var values = new TreeMap<String, List<String>>();
@@ -145,8 +149,8 @@ class PartialRightsTest {
     /// Somebody else has committed for the foreign one.
     @Test
     void findsTheirOffsetsAmongAllOfAGroup() throws IOException {
-        try (var admin = node.connect()) {
-            Logged.in(admin, KafkaNode.ADMIN_TOKEN);
+        try (var admin = Wire.to(node)) {
+            Logged.in(admin, NodeSetup.ADMIN_TOKEN);
             var commit = GroupSamples.commit(GROUP, "", -1, 7);
             commit.setTopics(TOPICS.stream()
                     .map(topic -> GroupSamples.commit(GROUP, "", -1, 7)

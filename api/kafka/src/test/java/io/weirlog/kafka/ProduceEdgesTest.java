@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,27 +24,18 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Batches that are refused, mended, or sent twice.
 class ProduceEdgesTest {
     private static final int VERSION = 12;
     private static final long TIME = 1_700_000_000_000L;
 
-    private static KafkaNode node;
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = KafkaSetup.sharedNode();
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
+    private final TestNode node = SHARED.get();
 
     private static PartitionProduceResponse produce(Wire client, String topic, MemoryRecords records)
             throws IOException {
@@ -58,15 +49,15 @@ class ProduceEdgesTest {
 
     @Test
     void saysWhichRecordsAreWrong() throws IOException {
-        node.create("compacted", 1, Map.of("cleanup.policy", "compact"));
+        node.create(SHARED.name("compacted"), 1, Map.of("cleanup.policy", "compact"));
         var records = MemoryRecords.withRecords(
                 Compression.NONE,
                 new SimpleRecord(TIME, "key".getBytes(UTF_8), "value".getBytes(UTF_8)),
                 new SimpleRecord(TIME, null, "value".getBytes(UTF_8)),
                 new SimpleRecord(TIME, "key".getBytes(UTF_8), null),
                 new SimpleRecord(TIME, null, "value".getBytes(UTF_8)));
-        try (var client = node.connect()) {
-            var response = produce(client, "compacted", records);
+        try (var client = Wire.to(node)) {
+            var response = produce(client, SHARED.name("compacted"), records);
             assertEquals(Errors.INVALID_RECORD, error(response));
             assertEquals(
                     List.of(1, 3),
@@ -80,17 +71,17 @@ class ProduceEdgesTest {
     /// Sarama did not fill in the latest time before 2025, and Kafka never reads it.
     @Test
     void correctsTheLatestTimeOfABatch() throws IOException {
-        node.create("untimed", 1);
+        node.create(SHARED.name("untimed"), 1);
         var records = MemoryRecords.withRecords(
                 Compression.NONE,
                 new SimpleRecord(TIME, "a".getBytes(UTF_8)),
                 new SimpleRecord(TIME + 5, "b".getBytes(UTF_8)));
         RecordBatch.stampMaxTimestamp(records.buffer(), 0, -1);
         assertEquals(-1, records.buffer().getLong(BatchFormat.MAX_TIMESTAMP_AT));
-        try (var client = node.connect()) {
-            assertEquals(Errors.NONE, error(produce(client, "untimed", records)));
+        try (var client = Wire.to(node)) {
+            assertEquals(Errors.NONE, error(produce(client, SHARED.name("untimed"), records)));
         }
-        var read = KafkaClients.read(node, "untimed", 2);
+        var read = KafkaClients.read(node, SHARED.name("untimed"), 2);
         assertEquals(
                 List.of(TIME, TIME + 5),
                 read.stream().map(record -> record.timestamp()).toList());
@@ -98,31 +89,37 @@ class ProduceEdgesTest {
 
     @Test
     void takesOneBatchAPartition() throws IOException {
-        node.create("single", 1);
+        node.create(SHARED.name("single"), 1);
         var batch = Samples.records("value").buffer();
         var two = ByteBuffer.allocate(2 * batch.remaining())
                 .put(batch.duplicate())
                 .put(batch.duplicate());
         var damaged = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate());
         damaged.put(damaged.position() - 1, (byte) 7);
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             assertEquals(
-                    Errors.INVALID_RECORD, error(produce(client, "single", MemoryRecords.readableRecords(two.flip()))));
-            assertEquals(Errors.INVALID_RECORD, error(produce(client, "single", MemoryRecords.EMPTY)));
+                    Errors.INVALID_RECORD,
+                    error(produce(client, SHARED.name("single"), MemoryRecords.readableRecords(two.flip()))));
+            assertEquals(Errors.INVALID_RECORD, error(produce(client, SHARED.name("single"), MemoryRecords.EMPTY)));
             assertEquals(
                     Errors.CORRUPT_MESSAGE,
-                    error(produce(client, "single", MemoryRecords.readableRecords(damaged.flip()))));
-            assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, error(produce(client, "none", Samples.records("value"))));
-            assertEquals(0, produce(client, "single", Samples.records("value")).baseOffset());
+                    error(produce(client, SHARED.name("single"), MemoryRecords.readableRecords(damaged.flip()))));
+            assertEquals(
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                    error(produce(client, SHARED.name("none"), Samples.records("value"))));
+            assertEquals(
+                    0,
+                    produce(client, SHARED.name("single"), Samples.records("value"))
+                            .baseOffset());
         }
     }
 
     @Test
     void appendsForWhoGivesNoTime() throws IOException {
-        node.create("hurried", 1);
-        try (var client = node.connect()) {
+        node.create(SHARED.name("hurried"), 1);
+        try (var client = Wire.to(node)) {
             for (var acks : List.of(-1, 1)) {
-                var request = Samples.produce("hurried", acks, Samples.records("value"))
+                var request = Samples.produce(SHARED.name("hurried"), acks, Samples.records("value"))
                         .setTimeoutMs(0);
                 var answer = (ProduceResponse) client.ask(ApiKeys.PRODUCE, VERSION, request);
                 assertEquals(Map.of(Errors.NONE, 1), answer.errorCounts());
@@ -132,16 +129,20 @@ class ProduceEdgesTest {
 
     @Test
     void answersARepeatedBatchWithItsFirstOffset() throws IOException {
-        node.create("repeated", 1);
-        try (var client = node.connect()) {
+        node.create(SHARED.name("repeated"), 1);
+        try (var client = Wire.to(node)) {
             var init = (InitProducerIdResponse)
                     client.ask(ApiKeys.INIT_PRODUCER_ID, 4, new InitProducerIdRequestData().setTransactionalId(null));
             var id = init.data().producerId();
-            assertEquals(0, produce(client, "repeated", batch(id, 0)).baseOffset());
-            assertEquals(1, produce(client, "repeated", batch(id, 1)).baseOffset());
-            assertEquals(0, produce(client, "repeated", batch(id, 0)).baseOffset());
-            assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, error(produce(client, "repeated", batch(id, 3))));
-            var unknown = produce(client, "repeated", batch(id + 1, 3));
+            assertEquals(
+                    0, produce(client, SHARED.name("repeated"), batch(id, 0)).baseOffset());
+            assertEquals(
+                    1, produce(client, SHARED.name("repeated"), batch(id, 1)).baseOffset());
+            assertEquals(
+                    0, produce(client, SHARED.name("repeated"), batch(id, 0)).baseOffset());
+            assertEquals(
+                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, error(produce(client, SHARED.name("repeated"), batch(id, 3))));
+            var unknown = produce(client, SHARED.name("repeated"), batch(id + 1, 3));
             assertEquals(Errors.UNKNOWN_PRODUCER_ID, error(unknown));
             // Without it, producers try the same for ever.
             assertEquals(0, unknown.logStartOffset());
@@ -156,46 +157,53 @@ class ProduceEdgesTest {
     /// Kafka takes any sequence of a producer that it does not know, and this broker only the first.
     @Test
     void aForgottenProducerBeginsAnew() throws Exception {
-        node.create("forgetful", 1);
+        node.create(SHARED.name("forgetful"), 1);
         try (var producer = KafkaClients.producer(node, Map.of())) {
             for (var i = 0; i < 3; i++) {
-                producer.send(new ProducerRecord<>("forgetful", "before " + i)).get();
+                producer.send(new ProducerRecord<>(SHARED.name("forgetful"), "before " + i))
+                        .get();
             }
-            node.client.admin().deleteTopic("forgetful");
-            node.create("forgetful", 1);
-            producer.send(new ProducerRecord<>("forgetful", "after")).get();
+            node.client().admin().deleteTopic(SHARED.name("forgetful"));
+            node.create(SHARED.name("forgetful"), 1);
+            producer.send(new ProducerRecord<>(SHARED.name("forgetful"), "after"))
+                    .get();
         }
-        assertEquals("after", KafkaClients.read(node, "forgetful", 1).getFirst().value());
+        assertEquals(
+                "after",
+                KafkaClients.read(node, SHARED.name("forgetful"), 1).getFirst().value());
     }
 
     /// Nothing else would tell a client that wants no answers to look for another leader.
     @Test
     void disconnectsWhoWantsNoAnswerAndFails() throws IOException {
-        node.create("unanswered", 1);
-        try (var client = node.connect()) {
-            client.send(ApiKeys.PRODUCE, VERSION, Samples.produce("unanswered", 0, Samples.records("value")));
+        node.create(SHARED.name("unanswered"), 1);
+        try (var client = Wire.to(node)) {
+            client.send(
+                    ApiKeys.PRODUCE, VERSION, Samples.produce(SHARED.name("unanswered"), 0, Samples.records("value")));
             client.ask(ApiKeys.API_VERSIONS, 0, Samples.request(ApiKeys.API_VERSIONS, 0));
-            client.send(ApiKeys.PRODUCE, VERSION, Samples.produce("none", 0, Samples.records("value")));
+            client.send(ApiKeys.PRODUCE, VERSION, Samples.produce(SHARED.name("none"), 0, Samples.records("value")));
             assertTrue(client.isClosed());
         }
         assertEquals(
-                "value", KafkaClients.read(node, "unanswered", 1).getFirst().value());
+                "value",
+                KafkaClients.read(node, SHARED.name("unanswered"), 1).getFirst().value());
     }
 
     @Test
     void refusesRecordsOfNoOpenTransaction() throws IOException {
-        node.create("untouched", 1);
+        node.create(SHARED.name("untouched"), 1);
         var records = MemoryRecords.withTransactionalRecords(
                 Compression.NONE, 7L, (short) 0, 0, new SimpleRecord("value".getBytes(UTF_8)));
-        try (var client = node.connect()) {
-            assertEquals(Errors.INVALID_TXN_STATE, error(produce(client, "untouched", records)));
-            var request = Samples.produce("untouched", -1, records).setTransactionalId("never begun");
+        try (var client = Wire.to(node)) {
+            assertEquals(Errors.INVALID_TXN_STATE, error(produce(client, SHARED.name("untouched"), records)));
+            var request = Samples.produce(SHARED.name("untouched"), -1, records)
+                    .setTransactionalId(SHARED.name("never begun"));
             var answer = (ProduceResponse) client.ask(ApiKeys.PRODUCE, VERSION, request);
             assertEquals(Set.of(Errors.INVALID_TXN_STATE), answer.errorCounts().keySet());
             var weak = (ProduceResponse) client.ask(ApiKeys.PRODUCE, VERSION, request.setAcks((short) 1));
             assertEquals(
                     Set.of(Errors.INVALID_REQUIRED_ACKS), weak.errorCounts().keySet());
-            assertEquals(0, Samples.fetched(client, "untouched").highWatermark());
+            assertEquals(0, Samples.fetched(client, SHARED.name("untouched")).highWatermark());
         }
     }
 }

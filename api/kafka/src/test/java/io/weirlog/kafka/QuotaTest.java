@@ -9,6 +9,7 @@ import io.weirlog.client.GroupPosition;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.client.QuotaSubject;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,11 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 class QuotaTest {
     private static final String VALUE = "v".repeat(100_000);
 
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create("orders", 1);
     }
 
@@ -51,7 +52,7 @@ class QuotaTest {
 
     private static void limit(String clientId, QuotaKey key, double value) {
         var subject = new QuotaSubject(Optional.empty(), Optional.of(QuotaSubject.Part.named(clientId)));
-        node.client.admin().access().alterQuota(subject, Map.of(key, value), Set.of());
+        node.client().admin().access().alterQuota(subject, Map.of(key, value), Set.of());
     }
 
     private static double longest(String metric, Map<MetricName, ? extends Metric> metrics) {
@@ -102,7 +103,7 @@ class QuotaTest {
             consumer.commitSync(Duration.ofSeconds(20));
             assertEquals(
                     List.of(1L),
-                    node.client.groups().committed("slow").values().stream()
+                    node.client().groups().committed("slow").values().stream()
                             .map(GroupPosition::nextOffset)
                             .toList());
         }
@@ -111,7 +112,8 @@ class QuotaTest {
     @Test
     void partitionsBeyondTheQuotaAreRefused() throws Exception {
         limit("creator", QuotaKey.PARTITIONS_CREATED_PER_MINUTE, 5);
-        var configs = Map.<String, Object>of("bootstrap.servers", node.address(), "client.id", "creator");
+        var configs =
+                Map.<String, Object>of("bootstrap.servers", KafkaSide.of(node).address(), "client.id", "creator");
         // The first is told to wait before it asks for anything else, and does.
         try (var first = Admin.create(configs);
                 var second = Admin.create(configs)) {

@@ -70,9 +70,9 @@ class ReauthenticationTest {
 
     @Test
     void aProducerGoesOnAsItsTokenExpires(@TempDir Path folder) throws Exception {
-        try (var node = KafkaNode.enforcing(folder)) {
+        try (var node = KafkaSetup.enforcing(folder).start()) {
             node.create("orders", 1);
-            var admin = node.client.admin().access();
+            var admin = node.client().admin().access();
             admin.alterRules(List.of(), EnforcedRightsTest.everything(), true);
             tokens = () -> {
                 var begun = Instant.now().toEpochMilli();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +37,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own client moves partitions between brokers, and asks each for what it keeps.
 class ReplicaAdministrationTest {
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        cluster = new KafkaCluster(folder, 3);
+        cluster = KafkaSetup.cluster(folder, 3).startAll();
         admin = Admins.of(cluster.node(2));
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +24,9 @@ class RestartTest {
 
     @Test
     void clientsGoOn(@TempDir Path folder) throws Exception {
-        var node = KafkaNode.start(folder);
-        var sources = KafkaNode.config(folder).withFlag(ConfigKeys.KAFKA_PORT, Integer.toString(node.port()));
+        var node = KafkaSetup.in(folder).start();
+        var again = KafkaSetup.in(folder)
+                .with(ConfigKeys.KAFKA_PORT, Integer.toString(KafkaSide.of(node).port()));
         node.create(TOPIC, 1);
         try (var producer = KafkaClients.producer(node, Map.of());
                 var consumer = KafkaClients.consumer(node, Map.of("fetch.max.wait.ms", 20_000))) {
@@ -35,7 +37,7 @@ class RestartTest {
             var begunNanos = System.nanoTime();
             node.close();
             assertTrue(System.nanoTime() - begunNanos < TimeUnit.SECONDS.toNanos(15), "it waited for a reader");
-            node = KafkaNode.start(sources);
+            node = again.start();
             assertEquals(
                     1,
                     producer.send(new ProducerRecord<>(TOPIC, "second")).get().offset());
@@ -46,10 +48,10 @@ class RestartTest {
         }
     }
 
-    private static void fencesWhoKnowsTheFormerLeader(KafkaNode node) throws Exception {
+    private static void fencesWhoKnowsTheFormerLeader(TestNode node) throws Exception {
         var request = Samples.fetch(TOPIC, 0);
         request.topics().getFirst().partitions().getFirst().setCurrentLeaderEpoch(0);
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = (FetchResponse) client.ask(ApiKeys.FETCH, 12, request);
             var partition = answer.data().responses().getFirst().partitions().getFirst();
             assertEquals(Errors.FENCED_LEADER_EPOCH.code(), partition.errorCode());

@@ -11,10 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.AccessRule;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,21 +38,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// A user with a few rules, at a node that creates topics on demand.
 @Timeout(60)
 class RestrictedClientsTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static String token;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        var file = Files.writeString(folder.resolve("admin-token"), KafkaNode.ADMIN_TOKEN);
-        node = KafkaNode.start(
-                KafkaNode.config(folder.resolve("data"))
-                        .withFlag(ConfigKeys.AUTH_MODE, "on")
-                        .withFlag(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, file.toString())
-                        .withFlag(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, "true"),
-                WeirlogClient.builder().token(KafkaNode.ADMIN_TOKEN));
+        node = KafkaSetup.enforcing(folder)
+                .with(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
+                .start();
         node.create("foreign", 1);
         node.create("results", 1);
-        var access = node.client.admin().access();
+        var access = node.client().admin().access();
         access.createUser("ann", "secret".toCharArray());
         token = access.createToken("ann", Duration.ofHours(1), "").text();
         var rules = List.of(
@@ -71,7 +66,7 @@ class RestrictedClientsTest {
     }
 
     private static MetadataResponseTopic lookUp(MetadataRequestTopic topic) throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             Logged.in(client, token);
             var request = new MetadataRequestData().setTopics(List.of(topic)).setAllowAutoTopicCreation(true);
             var answer = (MetadataResponseData)
@@ -89,7 +84,7 @@ class RestrictedClientsTest {
         lookUp(new MetadataRequestTopic().setName("own"));
         assertEquals(
                 List.of("foreign", "own", "results"),
-                node.client.admin().listTopics().stream()
+                node.client().admin().listTopics().stream()
                         .map(topic -> topic.name())
                         .filter(name -> !name.startsWith("__"))
                         .sorted()
@@ -98,7 +93,7 @@ class RestrictedClientsTest {
 
     @Test
     void anIdRevealsNoName() throws IOException {
-        var told = lookUp(new MetadataRequestTopic().setName(null).setTopicId(node.topicId("foreign")));
+        var told = lookUp(new MetadataRequestTopic().setName(null).setTopicId(KafkaSide.topicId(node, "foreign")));
         assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED.code(), told.errorCode());
         assertNull(told.name());
         assertEquals(List.of(), told.partitions());

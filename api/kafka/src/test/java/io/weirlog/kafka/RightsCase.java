@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import io.weirlog.kafka.ApiRight.Need;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,10 +30,11 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
             Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
 
     /// For each API in its oldest version and in its newest one.
-    static List<RightsCase> all(KafkaNode node) {
+    static List<RightsCase> all(TestNode node) {
         var cases = new ArrayList<RightsCase>();
-        for (var api : node.apis().rows()) {
-            for (var need : node.rights().find(api.key()).orElseThrow().needs()) {
+        for (var api : KafkaSide.of(node).apis().rows()) {
+            for (var need :
+                    KafkaSide.of(node).rights().find(api.key()).orElseThrow().needs()) {
                 // The oldest lookup of a coordinator knows groups only.
                 var isNew = api.key() == ApiKeys.FIND_COORDINATOR && need.type() == ResourceType.TRANSACTIONAL_ID;
                 IntStream.of(isNew ? api.to() : api.from(), api.to())
@@ -60,8 +62,8 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
     }
 
     /// The sample, so that it needs this right.
-    private ApiMessage request(KafkaNode node) {
-        var request = TopicIds.with(node.topicId(Samples.TOPIC), Samples.request(api.key(), version));
+    private ApiMessage request(TestNode node) {
+        var request = TopicIds.with(KafkaSide.topicId(node, Samples.TOPIC), Samples.request(api.key(), version));
         if (need.type() == ResourceType.TRANSACTIONAL_ID) {
             switch (request) {
                 case ProduceRequestData produce -> produce.setTransactionalId("id");
@@ -86,8 +88,8 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
     }
 
     /// The errors in the answer to whoever has that token.
-    Set<Errors> ask(KafkaNode node, String token) throws IOException {
-        try (var client = node.connect()) {
+    Set<Errors> ask(TestNode node, String token) throws IOException {
+        try (var client = Wire.to(node)) {
             Logged.in(client, token);
             var answer = client.ask(api.key(), version, request(node));
             // Some of Kafka's classes do not count the error of a whole answer.

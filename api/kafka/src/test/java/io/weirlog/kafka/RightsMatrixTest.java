@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.kafka.ApiRight.Need;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,16 +29,16 @@ class RightsMatrixTest {
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
     private static final SomeRights RIGHTS = new SomeRights();
-    private static KafkaNode node;
+    private static TestNode node;
     private static String token;
     private static Uuid topic;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.guarded(folder, RIGHTS);
+        node = KafkaSetup.guarded(folder, RIGHTS).start();
         node.create(Samples.TOPIC, 2);
-        topic = node.topicId(Samples.TOPIC);
-        var access = node.client.admin().access();
+        topic = KafkaSide.topicId(node, Samples.TOPIC);
+        var access = node.client().admin().access();
         token = access.createToken("ann", Duration.ofHours(1), "").text();
         access.createUser("ann", "secret".toCharArray());
         RIGHTS.give(everything());
@@ -53,9 +54,9 @@ class RightsMatrixTest {
     void nobodyIsServedWithoutALogin() throws IOException {
         var every = everything();
         RIGHTS.give(every);
-        for (var api : node.apis().rows()) {
+        for (var api : KafkaSide.of(node).apis().rows()) {
             if (!OPEN.contains(api.key())) {
-                try (var client = node.connect()) {
+                try (var client = Wire.to(node)) {
                     client.send(api.key(), api.to(), TopicIds.with(topic, Samples.request(api.key(), api.to())));
                     assertTrue(client.isClosed(), api.key().name);
                 }
@@ -99,8 +100,11 @@ class RightsMatrixTest {
     @Test
     void whatTheTableNamesIsEnough() throws IOException {
         for (var one : RightsCase.all(node)) {
-            RIGHTS.give(
-                    Set.copyOf(node.rights().find(one.api().key()).orElseThrow().needs()));
+            RIGHTS.give(Set.copyOf(KafkaSide.of(node)
+                    .rights()
+                    .find(one.api().key())
+                    .orElseThrow()
+                    .needs()));
             var errors = one.ask(node, token);
             assertFalse(RightsCase.isRefusal(errors), one + ": " + errors);
         }

@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -22,8 +23,9 @@ final class ShellCommand {
     }
 
     /// What the command prints, and its exit status if that is not 0.
-    static String run(KafkaNode node, Main command, String... args) throws Exception {
-        var all = Stream.concat(Stream.of("--bootstrap-server", node.address()), Stream.of(args))
+    static String run(TestNode node, Main command, String... args) throws Exception {
+        var all = Stream.concat(
+                        Stream.of("--bootstrap-server", KafkaSide.of(node).address()), Stream.of(args))
                 .toArray(String[]::new);
         var printed = new ByteArrayOutputStream();
         var out = System.out;

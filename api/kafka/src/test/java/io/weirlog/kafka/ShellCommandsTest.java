@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,11 +36,11 @@ class ShellCommandsTest {
     @TempDir
     private static Path folder;
 
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws NodeStartException {
-        cluster = new KafkaCluster(folder, 2);
+        cluster = KafkaSetup.cluster(folder, 2).startAll();
     }
 
     @AfterAll

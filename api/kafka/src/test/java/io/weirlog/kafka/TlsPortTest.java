@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.TlsOptions;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A port that demands TLS, and certificates of its clients.
 class TlsPortTest {
-    private static KafkaNode node;
+    private static TestNode node;
     private static Map<String, Object> security;
 
     @BeforeAll
@@ -39,14 +39,14 @@ class TlsPortTest {
         var own = authority.node("node", List.of("127.0.0.1"), valid);
         var certificate = Files.writeString(folder.resolve("node.crt"), own.certificatePem());
         var key = Files.writeString(folder.resolve("node.key"), own.keyPem());
-        node = KafkaNode.start(
-                KafkaNode.config(folder.resolve("data"))
-                        .withFlag(ConfigKeys.TLS_MODE, "on")
-                        .withFlag(ConfigKeys.TLS_CERTIFICATE, certificate.toString())
-                        .withFlag(ConfigKeys.TLS_KEY, key.toString())
-                        .withFlag(ConfigKeys.TLS_CLIENT_AUTH, "required")
-                        .withFlag(ConfigKeys.TLS_CA, trusted.toString()),
-                WeirlogClient.builder().tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)));
+        node = KafkaSetup.in(folder.resolve("data"))
+                .with(ConfigKeys.TLS_MODE, "on")
+                .with(ConfigKeys.TLS_CERTIFICATE, certificate.toString())
+                .with(ConfigKeys.TLS_KEY, key.toString())
+                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
+                .with(ConfigKeys.TLS_CA, trusted.toString())
+                .withClient(builder -> builder.tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)))
+                .start();
         var client = authority.client("client", valid);
         security = Map.of(
                 "security.protocol",
@@ -88,7 +88,7 @@ class TlsPortTest {
     /// Nobody else reads the password.
     @Test
     void logsInByPlainPasswords() throws Exception {
-        node.client.admin().access().createUser("ann", "secret".toCharArray());
+        node.client().admin().access().createUser("ann", "secret".toCharArray());
         var configs = new HashMap<>(security);
         configs.put("security.protocol", "SASL_SSL");
         configs.put("sasl.mechanism", "PLAIN");
@@ -102,7 +102,7 @@ class TlsPortTest {
 
     @Test
     void disconnectsWhoComesWithout() throws IOException {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             client.send(ApiKeys.API_VERSIONS, 3, Samples.request(ApiKeys.API_VERSIONS, 3));
             assertTrue(client.isClosed());
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +51,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TopicAdministrationTest {
     private static final Map<String, Integer> PAGED = Map.of("page-1", 3, "page-2", 1, "page-3", 2);
 
-    private static KafkaNode node;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaNode.start(KafkaNode.config(folder).withFlag(ConfigKeys.NUM_PARTITIONS, "4"));
+        node = KafkaSetup.in(folder).with(ConfigKeys.NUM_PARTITIONS, "4").start();
         admin = Admins.of(node);
         PAGED.forEach((topic, partitions) -> node.create(topic, partitions));
     }
@@ -179,7 +180,7 @@ class TopicAdministrationTest {
         }
         request.topics()
                 .add(new CreatableTopic().setName("once").setNumPartitions(1).setReplicationFactor((short) 1));
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = (CreateTopicsResponse) client.ask(ApiKeys.CREATE_TOPICS, 7, request);
             assertEquals(2, answer.data().topics().size());
             assertEquals(
@@ -196,7 +197,7 @@ class TopicAdministrationTest {
         var request = new CreateTopicsRequestData().setTimeoutMs(0);
         request.topics()
                 .add(new CreatableTopic().setName("at-once").setNumPartitions(1).setReplicationFactor((short) 1));
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             var answer = (CreateTopicsResponse) client.ask(ApiKeys.CREATE_TOPICS, 4, request);
             assertEquals(Map.of(Errors.NONE, 1), answer.errorCounts());
         }
@@ -245,7 +246,7 @@ class TopicAdministrationTest {
 
     @Test
     void showsTheClustersOwnTopicAndKeepsIt() throws Exception {
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             client.ask(ApiKeys.FIND_COORDINATOR, 4, Samples.request(ApiKeys.FIND_COORDINATOR, 4));
         }
         assertTrue(describe("__offsets").isInternal());

@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,11 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Topics that clients name by their ids (KIP-516).
 class TopicIdTest {
-    private static KafkaNode node;
+    private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
     }
 
     @AfterAll
@@ -46,10 +47,11 @@ class TopicIdTest {
 
     @Test
     void allAnswersNameATopicByTheSameId() throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", node.address()))) {
+        try (var admin =
+                Admin.create(Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
             var created = admin.createTopics(List.of(new NewTopic("same", 1, (short) 1)));
             var id = created.topicId("same").get();
-            assertEquals(node.topicId("same"), id);
+            assertEquals(KafkaSide.topicId(node, "same"), id);
             var listed = admin.listTopics().namesToListings().get().get("same");
             assertEquals(id, listed == null ? Uuid.ZERO_UUID : listed.topicId());
             var described =
@@ -71,15 +73,15 @@ class TopicIdTest {
     void theIdOfADeletedTopicFindsNothing() throws Exception {
         node.create(Samples.TOPIC, 1);
         GroupSamples.make(node);
-        var old = node.topicId(Samples.TOPIC);
-        try (var client = node.connect()) {
+        var old = KafkaSide.topicId(node, Samples.TOPIC);
+        try (var client = Wire.to(node)) {
             var produce = TopicIds.with(old, Samples.produce(Samples.TOPIC, -1, Samples.records("old")));
             var commit = TopicIds.with(old, GroupSamples.commit(GroupSamples.GROUP, "", -1, 1));
             assertEquals(Set.of(Errors.NONE), errors(client, ApiKeys.PRODUCE, produce));
             assertEquals(Set.of(Errors.NONE), errors(client, ApiKeys.OFFSET_COMMIT, commit));
-            node.client.admin().deleteTopic(Samples.TOPIC);
+            node.client().admin().deleteTopic(Samples.TOPIC);
             node.create(Samples.TOPIC, 1);
-            assertNotEquals(old, node.topicId(Samples.TOPIC));
+            assertNotEquals(old, KafkaSide.topicId(node, Samples.TOPIC));
             var unknown = Set.of(Errors.UNKNOWN_TOPIC_ID);
             assertEquals(unknown, errors(client, ApiKeys.PRODUCE, produce));
             assertEquals(unknown, errors(client, ApiKeys.OFFSET_COMMIT, commit));
@@ -103,7 +105,7 @@ class TopicIdTest {
                                     .setTimeoutMs(10_000)
                                     .setTopics(List.of(
                                             new DeleteTopicState().setName(null).setTopicId(old)))));
-            var fresh = node.topicId(Samples.TOPIC);
+            var fresh = KafkaSide.topicId(node, Samples.TOPIC);
             assertEquals(Errors.NONE, fetchError(client, fresh));
             assertEquals(
                     OffsetFetchResponse.INVALID_OFFSET, committed(client, fresh).committedOffset());

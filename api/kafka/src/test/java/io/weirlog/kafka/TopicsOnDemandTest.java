@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,14 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 class TopicsOnDemandTest {
     private static final int CLIENTS = 40;
 
-    private static KafkaCluster cluster;
-    private static KafkaNode node;
+    private static TestCluster cluster;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        cluster = new KafkaCluster(
-                folder, 2, Map.of(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, "true", ConfigKeys.NUM_PARTITIONS, "3"));
+        cluster = KafkaSetup.cluster(folder, 2)
+                .with(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
+                .with(ConfigKeys.NUM_PARTITIONS, "3")
+                .startAll();
         node = cluster.node(1);
         admin = Admins.of(node);
     }
@@ -62,11 +66,11 @@ class TopicsOnDemandTest {
         assertEquals(2, partitions.getFirst().replicas().size());
     }
 
-    private static MetadataResponse lookFor(KafkaNode node, String name, boolean toUseIt) throws Exception {
+    private static MetadataResponse lookFor(TestNode node, String name, boolean toUseIt) throws Exception {
         var request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(toUseIt)
                 .setTopics(List.of(new MetadataRequestTopic().setName(name)));
-        try (var client = node.connect()) {
+        try (var client = Wire.to(node)) {
             return (MetadataResponse) client.ask(ApiKeys.METADATA, 12, request);
         }
     }
@@ -111,7 +115,7 @@ class TopicsOnDemandTest {
 
     @Test
     void nothingIsMadeUnlessTheNodeIsToldTo(@TempDir Path folder) throws Exception {
-        try (var usual = KafkaNode.start(folder)) {
+        try (var usual = KafkaSetup.in(folder).start()) {
             assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, error(lookFor(usual, "wanted", true), "wanted"));
         }
     }

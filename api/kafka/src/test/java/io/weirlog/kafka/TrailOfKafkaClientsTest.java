@@ -29,13 +29,13 @@ class TrailOfKafkaClientsTest {
 
     @Test
     void changesOfGroupsAreRecorded(@TempDir Path folder) throws Exception {
-        try (var node = KafkaNode.enforcing(folder)) {
+        try (var node = KafkaSetup.enforcing(folder).start()) {
             node.create("orders", 2);
-            var access = node.client.admin().access();
+            var access = node.client().admin().access();
             access.createUser("ann", "secret".toCharArray());
             access.alterRules(List.of(), EnforcedRightsTest.everything(), true);
             var configs = new HashMap<>(Logged.scram("SCRAM-SHA-256", "ann", "secret"));
-            configs.put("bootstrap.servers", node.address());
+            configs.put("bootstrap.servers", KafkaSide.of(node).address());
             var first = new TopicPartition("orders", 0);
             try (var admin = Admin.create(configs)) {
                 for (var partition : List.of(first, new TopicPartition("orders", 1))) {
@@ -54,12 +54,15 @@ class TrailOfKafkaClientsTest {
 
     @Test
     void aRequestWithoutALoginIsCountedAndRecorded(@TempDir Path folder) throws Exception {
-        try (var node = KafkaNode.enforcing(folder);
-                var nobody = node.connect()) {
+        try (var node = KafkaSetup.enforcing(folder).start();
+                var nobody = Wire.to(node)) {
             var request = Samples.request(ApiKeys.METADATA, 12);
             assertThrows(IOException.class, () -> nobody.ask(ApiKeys.METADATA, 12, request));
             trail.onlyWithAll("\"log in\"", "\"refused\"");
-            var refusals = node.meters().get("weirlog.access.refusals").tags("kind", "identity", "outcome", "refused");
+            var refusals = KafkaSide.of(node)
+                    .meters()
+                    .get("weirlog.access.refusals")
+                    .tags("kind", "identity", "outcome", "refused");
             assertEquals(1, refusals.counter().count());
         }
     }

@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +39,8 @@ final class TransactionSamples {
 
     private TransactionSamples() {}
 
-    static void make(KafkaNode node) throws IOException {
-        try (var client = node.connect()) {
+    static void make(TestNode node) throws IOException {
+        try (var client = Wire.to(node)) {
             producer = begin(client, ID);
             openProducer = begin(client, OPEN_ID);
             var joined = (AddOffsetsToTxnResponse)

@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,16 +30,16 @@ class WaitingMembersTest {
     private static final int JOIN = 3;
     private static final int HEARTBEAT = 4;
 
-    private KafkaNode node;
+    private TestNode node;
     private Wire first;
     private JoinGroupResponseData leader;
 
     @BeforeEach
     void form(@TempDir Path folder) throws Exception {
-        node = KafkaNode.start(folder);
+        node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 1);
         GroupSamples.make(node);
-        first = node.connect();
+        first = Wire.to(node);
         leader = ((JoinGroupResponse) first.ask(ApiKeys.JOIN_GROUP, JOIN, GroupSamples.join(GROUP, ""))).data();
         first.ask(
                 ApiKeys.SYNC_GROUP,
@@ -89,7 +90,7 @@ class WaitingMembersTest {
     /// As in Kafka, later requests wait behind it.
     @Test
     void itsNextRequestDoesNotEndTheWait() throws IOException {
-        try (var second = node.connect()) {
+        try (var second = Wire.to(node)) {
             var join = join(second, "");
             var beat = second.send(ApiKeys.HEARTBEAT, HEARTBEAT, heartbeat(leader));
             joinAgain();
@@ -100,7 +101,7 @@ class WaitingMembersTest {
 
     @Test
     void itIsSentAwayWhenTheBrokerStops() throws Exception {
-        try (var second = node.connect()) {
+        try (var second = Wire.to(node)) {
             var join = join(second, "");
             var stopping = Thread.startVirtualThread(node::close);
             assertEquals(Errors.NOT_COORDINATOR, ((JoinGroupResponse) second.read(join)).error());
@@ -112,14 +113,14 @@ class WaitingMembersTest {
     @Test
     void itComesAgainOverAnotherConnection() throws IOException {
         String id;
-        try (var second = node.connect()) {
+        try (var second = Wire.to(node)) {
             var request = GroupSamples.join(GROUP, "");
             id = ((JoinGroupResponse) second.ask(ApiKeys.JOIN_GROUP, 4, request))
                     .data()
                     .memberId();
             join(second, id);
         }
-        try (var second = node.connect()) {
+        try (var second = Wire.to(node)) {
             var again = second.send(ApiKeys.JOIN_GROUP, JOIN, GroupSamples.join(GROUP, id));
             joinAgain();
             assertEquals(id, joined(second, again).memberId());

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +26,10 @@ final class Wire implements AutoCloseable {
         socket.setSoTimeout(SILENCE_MILLIS_MAX);
         socket.setTcpNoDelay(true);
         answers = new DataInputStream(socket.getInputStream());
+    }
+
+    static Wire to(TestNode node) throws IOException {
+        return new Wire(KafkaSide.of(node).port());
     }
 
     /// Sends a request and reads its answer.

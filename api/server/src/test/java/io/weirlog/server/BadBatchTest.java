@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;

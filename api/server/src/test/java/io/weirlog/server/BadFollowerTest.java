@@ -18,6 +18,7 @@ import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.internal.v1.FollowResponse;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Topic;

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.record.Compression;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.RawBytes;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;

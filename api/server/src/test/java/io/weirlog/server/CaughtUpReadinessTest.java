@@ -3,6 +3,7 @@ package io.weirlog.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeTopicRequest;

@@ -8,6 +8,8 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Endpoint;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.ClientListener;
 import io.weirlog.server.node.ClientPort;
 import io.weirlog.server.node.Node;

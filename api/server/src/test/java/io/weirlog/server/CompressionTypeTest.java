@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;

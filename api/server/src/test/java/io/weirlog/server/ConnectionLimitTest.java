@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.DevelopmentCa.Validity;
 import io.weirlog.v1.ClusterServiceGrpc;

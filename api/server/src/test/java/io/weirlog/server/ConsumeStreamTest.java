@@ -7,6 +7,7 @@ import com.google.protobuf.Timestamp;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;

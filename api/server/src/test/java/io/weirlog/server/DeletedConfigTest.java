@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.ConfigEntry;
 import io.weirlog.v1.CreateTopicRequest;
@@ -17,7 +14,6 @@ import io.weirlog.v1.Topic;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,27 +26,15 @@ class DeletedConfigTest {
     private static final String BUILT_IN = "retention.ms";
     private static final String MIN_IN_SYNC = "min.insync.replicas";
 
-    private static NodeConfig config(Path folder) {
-        var flags = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, folder.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off")
-                .flags();
-        var environment = Map.of(
-                "WEIRLOG_TOPIC_DEFAULTS_MAX_MESSAGE_BYTES", "500000",
-                "WEIRLOG_TOPIC_DEFAULTS_MIN_INSYNC_REPLICAS", "2");
-        return switch (NodeConfigLoader.load(new ConfigSources(Optional.empty(), environment, flags, Map.of()))) {
-            case ConfigResult.Valid valid -> valid.config();
-            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
-        };
+    private static NodeSetup setup(Path folder) {
+        return NodeSetup.in(folder)
+                .withVariable("WEIRLOG_TOPIC_DEFAULTS_MAX_MESSAGE_BYTES", "500000")
+                .withVariable("WEIRLOG_TOPIC_DEFAULTS_MIN_INSYNC_REPLICAS", "2");
     }
 
     @Test
     void goesBackToTheDefaultForNewTopics(@TempDir Path folder) throws Exception {
-        try (var node = TestNode.start(config(folder))) {
+        try (var node = setup(folder).start()) {
             node.createTopic("orders", 1, Map.of(OF_THE_NODE, "600000", BUILT_IN, "5000", MIN_IN_SYNC, "1"));
             var configs = alter(
                     node,
@@ -63,7 +47,7 @@ class DeletedConfigTest {
     /// The default asks for two replicas, and the topic has one.
     @Test
     void asksForNoMoreReplicasThanThereAre(@TempDir Path folder) throws Exception {
-        try (var node = TestNode.start(config(folder))) {
+        try (var node = setup(folder).start()) {
             node.createTopic("orders", 1, Map.of(MIN_IN_SYNC, "1"));
             var configs = alter(node, AlterTopicRequest.newBuilder().addDeleteConfigs(MIN_IN_SYNC));
             assertEquals("1", configs.get(MIN_IN_SYNC));
@@ -72,7 +56,7 @@ class DeletedConfigTest {
 
     @Test
     void newTopicsAskForNoMoreReplicasThanTheyHave(@TempDir Path folder) throws Exception {
-        try (var node = TestNode.start(config(folder))) {
+        try (var node = setup(folder).start()) {
             var created = node.admin()
                     .createTopic(CreateTopicRequest.newBuilder()
                             .setName("orders")
@@ -95,7 +79,7 @@ class DeletedConfigTest {
 
     @Test
     void isNotSetAtTheSameTime(@TempDir Path folder) throws Exception {
-        try (var node = TestNode.start(config(folder))) {
+        try (var node = setup(folder).start()) {
             node.createTopic("orders", 1, Map.of(MIN_IN_SYNC, "1"));
             var both = AlterTopicRequest.newBuilder()
                     .putSetConfigs(OF_THE_NODE, "600000")

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ClusterSubject;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ExplainRequest;

@@ -4,6 +4,8 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.StatusRuntimeException;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CommitOffsetsRequest;

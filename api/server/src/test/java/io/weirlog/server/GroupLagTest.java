@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;

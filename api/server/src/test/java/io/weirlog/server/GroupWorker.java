@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
 import io.grpc.stub.StreamObserver;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.Commit;

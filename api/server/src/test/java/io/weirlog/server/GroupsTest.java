@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CreatePartitionsRequest;

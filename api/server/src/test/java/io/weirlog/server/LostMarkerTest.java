@@ -10,6 +10,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.transaction.ForgottenIds;
 import io.weirlog.server.transaction.core.Producer;
 import io.weirlog.server.transaction.core.TransactionRequest;

@@ -5,6 +5,8 @@ import com.google.protobuf.Duration;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CreateTokenRequest;

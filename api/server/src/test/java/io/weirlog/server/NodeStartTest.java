@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -14,6 +14,8 @@ import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;

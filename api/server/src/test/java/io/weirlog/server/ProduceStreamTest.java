@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.record.Compression;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeReplicasRequest;

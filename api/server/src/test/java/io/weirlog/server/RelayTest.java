@@ -18,6 +18,8 @@ import io.grpc.stub.MetadataUtils;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.record.Compression;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;

@@ -14,6 +14,8 @@ import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Header;
 import io.weirlog.v1.ProduceAppend;

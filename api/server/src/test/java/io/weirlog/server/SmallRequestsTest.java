@@ -1,6 +1,7 @@
 package io.weirlog.server;
 
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeTopicRequest;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.EndTransactionRequest;
@@ -19,32 +21,21 @@ import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionState;
 import io.weirlog.v1.TransactionSummary;
 import io.weirlog.wire.Problems;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Producers without records, at any broker of a cluster.
 @Timeout(120)
 class TransactionServiceTest {
-    private static TestCluster cluster;
-
-    @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = TestCluster.ofThree(folder, "orders", 3);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster();
 
     private static InitTransactionsResponse init(int node, String id) {
-        return cluster.node(node)
+        return SHARED.get()
+                .node(node)
                 .transactions()
                 .initTransactions(InitTransactionsRequest.newBuilder()
                         .setTransactionalId(id)
@@ -52,7 +43,8 @@ class TransactionServiceTest {
     }
 
     private static EndTransactionResponse commit(int node, String id, InitTransactionsResponse producer) {
-        return cluster.node(node)
+        return SHARED.get()
+                .node(node)
                 .transactions()
                 .endTransaction(EndTransactionRequest.newBuilder()
                         .setTransactionalId(id)
@@ -69,7 +61,7 @@ class TransactionServiceTest {
 
     @Test
     void anyBrokerAnswersForEachId() {
-        for (var id : List.of("a", "b", "c", "d")) {
+        for (var id : List.of(SHARED.name("a"), SHARED.name("b"), SHARED.name("c"), SHARED.name("d"))) {
             var first = init(1, id);
             var second = init(2, id);
             assertEquals(first.getProducerId(), second.getProducerId());
@@ -82,12 +74,18 @@ class TransactionServiceTest {
 
     @Test
     void idsAreListedPageByPage() {
-        var names = List.of("list-1", "list-2", "list-3", "list-4", "list-5");
+        var names = List.of(
+                SHARED.name("list-1"),
+                SHARED.name("list-2"),
+                SHARED.name("list-3"),
+                SHARED.name("list-4"),
+                SHARED.name("list-5"));
         names.forEach(id -> init(1, id));
         var found = new ArrayList<String>();
-        var token = "list-";
+        var token = SHARED.name("list-");
         while (!token.isEmpty()) {
-            var page = cluster.node(3)
+            var page = SHARED.get()
+                    .node(3)
                     .transactions()
                     .listTransactions(ListTransactionsRequest.newBuilder()
                             .setPageSize(2)
@@ -98,7 +96,7 @@ class TransactionServiceTest {
             assertTrue(page.getTransactionsCount() <= 2, page::toString);
             page.getTransactionsList().stream()
                     .map(TransactionSummary::getTransactionalId)
-                    .filter(id -> id.startsWith("list-"))
+                    .filter(id -> id.startsWith(SHARED.name("list-")))
                     .forEach(found::add);
             token = page.getNextPageToken();
         }
@@ -107,52 +105,56 @@ class TransactionServiceTest {
 
     @Test
     void anIdIsDescribed() {
-        var producer = init(2, "described");
-        var described = cluster.node(1)
+        var producer = init(2, SHARED.name("described"));
+        var described = SHARED.get()
+                .node(1)
                 .transactions()
                 .describeTransaction(DescribeTransactionRequest.newBuilder()
-                        .setTransactionalId("described")
+                        .setTransactionalId(SHARED.name("described"))
                         .build());
         assertEquals(producer.getProducerId(), described.getSummary().getProducerId());
         assertEquals(60, described.getTimeout().getSeconds());
         assertEquals(
                 ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
-                reason(() -> cluster.node(1)
+                reason(() -> SHARED.get()
+                        .node(1)
                         .transactions()
                         .abortTransaction(AbortTransactionRequest.newBuilder()
-                                .setTransactionalId("described")
+                                .setTransactionalId(SHARED.name("described"))
                                 .build())));
     }
 
     @Test
     void anInitThatIsSentAgainIsAnsweredAsTheFirst() {
         var request = InitTransactionsRequest.newBuilder()
-                .setTransactionalId("again")
+                .setTransactionalId(SHARED.name("again"))
                 .setRequestId(ByteString.copyFrom(new byte[16]))
                 .build();
-        var first = cluster.node(1).transactions().initTransactions(request);
-        assertEquals(first, cluster.node(2).transactions().initTransactions(request));
+        var first = SHARED.get().node(1).transactions().initTransactions(request);
+        assertEquals(first, SHARED.get().node(2).transactions().initTransactions(request));
     }
 
     @Test
     void badInputIsRefusedByName() {
         var stranger = InitTransactionsResponse.newBuilder().setProducerId(7).build();
         assertEquals(
-                ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID, reason(() -> commit(1, "never made", stranger)));
+                ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID,
+                reason(() -> commit(1, SHARED.name("never made"), stranger)));
         assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, reason(() -> init(1, "")));
         assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, reason(() -> init(1, "__write-1")));
         var slow = InitTransactionsRequest.newBuilder()
-                .setTransactionalId("slow")
+                .setTransactionalId(SHARED.name("slow"))
                 .setTimeout(Duration.newBuilder().setSeconds(Long.MAX_VALUE));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                reason(() -> cluster.node(1).transactions().initTransactions(slow.build())));
+                reason(() -> SHARED.get().node(1).transactions().initTransactions(slow.build())));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                reason(() -> cluster.node(1)
+                reason(() -> SHARED.get()
+                        .node(1)
                         .transactions()
                         .endTransaction(EndTransactionRequest.newBuilder()
-                                .setTransactionalId("a")
+                                .setTransactionalId(SHARED.name("a"))
                                 .build())));
     }
 }

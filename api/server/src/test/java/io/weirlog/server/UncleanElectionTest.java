@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeTopicRequest;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.FetchPartition;
@@ -18,30 +20,24 @@ import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.WriteRequest;
 import io.weirlog.v1.WriteResponse;
 import io.weirlog.wire.Problems;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Requests that are written as a whole, to partitions on several brokers.
 @Timeout(120)
 class WriteTest {
     private static final int PARTITIONS = 6;
 
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster();
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = TestCluster.ofThree(folder, "orders", PARTITIONS);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+    static void createTopic() {
+        SHARED.get().createTopic(SHARED.name("orders"), PARTITIONS);
     }
 
     /// The same value to all partitions.
@@ -51,7 +47,7 @@ class WriteTest {
                 .setRequestId(ByteString.copyFromUtf8(id.toString().substring(0, 16)));
         for (int partition = 0; partition < PARTITIONS; partition++) {
             request.addRecords(TopicRecords.newBuilder()
-                    .setTopic("orders")
+                    .setTopic(SHARED.name("orders"))
                     .setPartition(partition)
                     .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8(value))));
         }
@@ -59,17 +55,19 @@ class WriteTest {
     }
 
     private static WriteResponse write(int node, WriteRequest.Builder request) {
-        return cluster.node(node).transactions().write(request.build());
+        return SHARED.get().node(node).transactions().write(request.build());
     }
 
     private static List<String> committed(int node, int partition) {
-        return cluster
+        return SHARED
+                .get()
                 .node(node)
                 .consumer()
                 .fetch(FetchRequest.newBuilder()
                         .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
-                        .addPartitions(
-                                FetchPartition.newBuilder().setTopic("orders").setPartition(partition))
+                        .addPartitions(FetchPartition.newBuilder()
+                                .setTopic(SHARED.name("orders"))
+                                .setPartition(partition))
                         .build())
                 .getPartitions(0)
                 .getRecords()
@@ -98,14 +96,18 @@ class WriteTest {
     @Test
     void offsetsAreThereWithTheRecords() {
         var offsets = GroupOffsets.newBuilder()
-                .setGroupId("readers")
-                .addOffsets(OffsetCommit.newBuilder().setTopic("orders").setNextOffset(1));
+                .setGroupId(SHARED.name("readers"))
+                .addOffsets(OffsetCommit.newBuilder()
+                        .setTopic(SHARED.name("orders"))
+                        .setNextOffset(1));
         write(1, request("with offsets"));
         write(2, request("with offsets").setOffsets(offsets));
-        var found = cluster.node(3)
+        var found = SHARED.get()
+                .node(3)
                 .groups()
-                .fetchOffsets(
-                        FetchOffsetsRequest.newBuilder().setGroupId("readers").build());
+                .fetchOffsets(FetchOffsetsRequest.newBuilder()
+                        .setGroupId(SHARED.name("readers"))
+                        .build());
         assertEquals(1, found.getOffsets(0).getNextOffset());
     }
 
@@ -113,7 +115,7 @@ class WriteTest {
     void nothingIsSeenOfARequestThatIsTooLarge() {
         var request = request("too large");
         request.addRecords(TopicRecords.newBuilder()
-                .setTopic("orders")
+                .setTopic(SHARED.name("orders"))
                 .setPartition(0)
                 .addRecords(Record.newBuilder().setValue(ByteString.copyFrom(new byte[2 << 20]))));
         var failure = assertThrows(StatusRuntimeException.class, () -> write(1, request));

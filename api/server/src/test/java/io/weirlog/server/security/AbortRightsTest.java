@@ -23,7 +23,6 @@ import io.weirlog.v1.RecordList;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,19 +59,19 @@ class AbortRightsTest {
 
     @Test
     void itTakesAlterOnTheClusterAndNamesNoHiddenId(@TempDir Path folder) throws Exception {
-        try (var node = SecuredNode.start(folder, "on", Map.of())) {
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
             var request = AbortTransactionRequest.newBuilder()
                     .setTopic("orders")
                     .setPartition(0)
                     .setProducerId(open(node.admin()))
                     .build();
             node.allow(
-                    SecuredNode.rule(
+                    Callers.rule(
                             "ann",
                             AclOperation.ACL_OPERATION_WRITE,
                             AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID,
                             "*"),
-                    SecuredNode.rule(
+                    Callers.rule(
                             "bob",
                             AclOperation.ACL_OPERATION_ALTER,
                             AclResourceType.ACL_RESOURCE_TYPE_CLUSTER,

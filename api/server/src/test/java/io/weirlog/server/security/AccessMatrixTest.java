@@ -87,7 +87,7 @@ class AccessMatrixTest {
         }
 
         AclRule rule(String user) {
-            return SecuredNode.rule(
+            return Callers.rule(
                             user,
                             AclOperation.valueOf("ACL_OPERATION_" + operation),
                             AclResourceType.valueOf("ACL_RESOURCE_TYPE_" + type),
@@ -117,7 +117,7 @@ class AccessMatrixTest {
     }
 
     /// Somebody with these rights and no others.
-    private Channel holder(SecuredNode node, Set<Right> rights) {
+    private Channel holder(Callers node, Set<Right> rights) {
         return holders.computeIfAbsent(rights, _ -> {
             var user = "user-" + holders.size();
             if (!rights.isEmpty()) {
@@ -134,7 +134,7 @@ class AccessMatrixTest {
                 RpcRights.table().stream().collect(Collectors.toMap(Rpc::shortName, Rpc::words, (a, _) -> a)),
                 rows,
                 "docs/security.md has: | `Service.Method` | what it takes |");
-        try (var node = SecuredNode.start(folder, "on", Map.of())) {
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
             for (var method : METHODS.values()) {
                 check(node, method, Objects.requireNonNull(rows.get(Rpc.shortName(method.getFullMethodName()))));
             }
@@ -142,7 +142,7 @@ class AccessMatrixTest {
         }
     }
 
-    private <Q, R> void check(SecuredNode node, MethodDescriptor<Q, R> method, String words) throws Exception {
+    private <Q, R> void check(Callers node, MethodDescriptor<Q, R> method, String words) throws Exception {
         var name = Rpc.shortName(method.getFullMethodName());
         var marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();
         var requests = SomeRequest.naming((Message) Objects.requireNonNull(marshaller.getMessagePrototype()), RESOURCE);

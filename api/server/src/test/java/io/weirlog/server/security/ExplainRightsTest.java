@@ -29,7 +29,6 @@ import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import io.weirlog.v1.TransactionServiceGrpc;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
@@ -43,12 +42,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExplainRightsTest {
-    private SecuredNode node;
+    private Callers node;
     private Channel admin;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        node = SecuredNode.start(folder, "on", Map.of());
+        node = new Callers(Callers.setup(folder, "on").start());
         admin = node.admin();
     }
 
@@ -101,7 +100,7 @@ class ExplainRightsTest {
     void othersTransactionsAndClientsAreNotNamed() {
         create("orders", 1);
         writeInTransaction("orders");
-        node.allow(SecuredNode.rule(
+        node.allow(Callers.rule(
                 "ann", AclOperation.ACL_OPERATION_DESCRIBE, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"));
         var ann = node.as("ann");
         var partition = PartitionSubject.newBuilder().setTopic("orders");
@@ -145,7 +144,7 @@ class ExplainRightsTest {
         var slow = new AtomicReference<>(HeartbeatResponse.getDefaultInstance());
         await(() -> slow.updateAndGet(this::heartbeat).getAssignedCount() == 1);
         var _ = heartbeat(HeartbeatResponse.getDefaultInstance());
-        node.allow(SecuredNode.rule(
+        node.allow(Callers.rule(
                 "bob", AclOperation.ACL_OPERATION_DESCRIBE, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "workers"));
         var pending = find(
                 explain(node.as("bob"), ExplainRequest.newBuilder().setGroupId("workers")),

@@ -12,7 +12,6 @@ import io.weirlog.v1.ExplainRequest;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.UserSubject;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What a broker says that somebody may do is what it lets them do.
 @Timeout(60)
 class ExplainedRightsTest {
-    private static ExplainAccessResponse access(SecuredNode node, String principal, String topic) {
+    private static ExplainAccessResponse access(Callers node, String principal, String topic) {
         return node.access()
                 .explainAccess(ExplainAccessRequest.newBuilder()
                         .setPrincipal(principal)
@@ -30,7 +29,7 @@ class ExplainedRightsTest {
                         .build());
     }
 
-    private static String summary(SecuredNode node, String principal, String topic) {
+    private static String summary(Callers node, String principal, String topic) {
         return ExplainServiceGrpc.newBlockingStub(node.admin())
                 .explain(ExplainRequest.newBuilder()
                         .setUser(UserSubject.newBuilder()
@@ -44,9 +43,9 @@ class ExplainedRightsTest {
 
     @Test
     void whatNoRuleDecidesIsExplainedToo(@TempDir Path folder) throws Exception {
-        try (var node = SecuredNode.start(folder, "on", Map.of())) {
-            node.allow(SecuredNode.rule(
-                    "ann", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "*"));
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            node.allow(
+                    Callers.rule("ann", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "*"));
             var byRule = access(node, "ann", "orders");
             assertTrue(byRule.getAllowed() && byRule.hasDecidedBy(), byRule::toString);
             var bySuperUser = access(node, BrokerLogins.ADMIN, "__offsets");
@@ -66,8 +65,8 @@ class ExplainedRightsTest {
     /// What the author may do does not come from the rules.
     @Test
     void aSuperUserIsNotLockedOut(@TempDir Path folder) throws Exception {
-        try (var node = SecuredNode.start(folder, "on", Map.of())) {
-            var own = SecuredNode.rule(
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            var own = Callers.rule(
                     BrokerLogins.ADMIN,
                     AclOperation.ACL_OPERATION_ALTER,
                     AclResourceType.ACL_RESOURCE_TYPE_CLUSTER,

@@ -34,7 +34,6 @@ import io.weirlog.v1.TransactionSummary;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -50,11 +49,11 @@ import org.junit.jupiter.api.io.TempDir;
 class HiddenNamesTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
 
-    private SecuredNode node;
+    private Callers node;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        node = SecuredNode.start(folder, "on", Map.of());
+        node = new Callers(Callers.setup(folder, "on").start());
         for (var name : NAMES) {
             AdminServiceGrpc.newBlockingStub(node.admin())
                     .createTopic(CreateTopicRequest.newBuilder()
@@ -71,7 +70,7 @@ class HiddenNamesTest {
 
     private void allow(String user, AclResourceType type) {
         for (var name : List.of("b", "d")) {
-            node.allow(SecuredNode.rule(user, AclOperation.ACL_OPERATION_DESCRIBE, type, name));
+            node.allow(Callers.rule(user, AclOperation.ACL_OPERATION_DESCRIBE, type, name));
         }
     }
 
@@ -167,8 +166,8 @@ class HiddenNamesTest {
                                 .setProducerEpoch(producer.getProducerEpoch()))
                         .build());
         assertTrue(appended.getResults(0).hasAppended(), appended::toString);
-        node.allow(SecuredNode.rule(
-                "bob", AclOperation.ACL_OPERATION_DESCRIBE, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "d"));
+        node.allow(
+                Callers.rule("bob", AclOperation.ACL_OPERATION_DESCRIBE, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "d"));
         var request = ExplainRequest.newBuilder()
                 .setPartition(PartitionSubject.newBuilder().setTopic("d"))
                 .build();

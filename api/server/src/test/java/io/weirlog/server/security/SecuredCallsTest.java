@@ -63,7 +63,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -84,11 +83,11 @@ class SecuredCallsTest {
     @TempDir
     private static Path folder;
 
-    private SecuredNode node;
+    private Callers node;
 
     @BeforeAll
     void start() throws Exception {
-        node = SecuredNode.start(folder, "on", Map.of());
+        node = new Callers(Callers.setup(folder, "on").start());
         for (var topic : List.of("orders", "secrets")) {
             AdminServiceGrpc.newBlockingStub(node.admin())
                     .createTopic(CreateTopicRequest.newBuilder().setName(topic).build());
@@ -106,7 +105,7 @@ class SecuredCallsTest {
     }
 
     private void allow(String user, AclOperation operation, String topic) {
-        node.allow(SecuredNode.rule(user, operation, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, topic));
+        node.allow(Callers.rule(user, operation, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, topic));
     }
 
     private static List<String> topics(Channel channel) {
@@ -245,7 +244,7 @@ class SecuredCallsTest {
                         .getMessage());
         requests.onNext(append(2, "orders"));
         assertTrue(((ProduceResponse) answers.next()).getResult().hasAppended());
-        node.withdraw(SecuredNode.rule(
+        node.withdraw(Callers.rule(
                 "writer", AclOperation.ACL_OPERATION_WRITE, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"));
         assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, end(answers), "there is nothing left that it may write to");
     }
@@ -276,7 +275,7 @@ class SecuredCallsTest {
     void aStreamEndsByNameWhenItsRightIsWithdrawn() throws Exception {
         allow("reader", AclOperation.ACL_OPERATION_READ, "orders");
         var answers = reading(node.as("reader"));
-        node.withdraw(SecuredNode.rule(
+        node.withdraw(Callers.rule(
                 "reader", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"));
         assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, end(answers));
     }
@@ -298,8 +297,8 @@ class SecuredCallsTest {
     void aGroupGivesAStreamNoTopicThatItMayNotRead() throws Exception {
         allow("nosy", AclOperation.ACL_OPERATION_READ, "orders");
         allow("nosy", AclOperation.ACL_OPERATION_DESCRIBE, "secrets");
-        node.allow(SecuredNode.rule(
-                "nosy", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "own"));
+        node.allow(
+                Callers.rule("nosy", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "own"));
         var channel = node.as("nosy");
         var answers = new Answers<ConsumeResponse>();
         ConsumerServiceGrpc.newStub(channel)
@@ -343,7 +342,7 @@ class SecuredCallsTest {
     void theProducerOfATransactionalIdWritesInTransactionsOnly() {
         allow("shop", AclOperation.ACL_OPERATION_WRITE, "orders");
         allow("rival", AclOperation.ACL_OPERATION_WRITE, "orders");
-        node.allow(SecuredNode.rule(
+        node.allow(Callers.rule(
                 "shop", AclOperation.ACL_OPERATION_WRITE, AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID, "till"));
         var shop = node.as("shop");
         var rival = ProducerServiceGrpc.newBlockingStub(node.as("rival"));
@@ -380,7 +379,7 @@ class SecuredCallsTest {
     @Test
     void aTopicThatIsNamedByItsIdIsNoOther() {
         allow("member", AclOperation.ACL_OPERATION_READ, "orders");
-        node.allow(SecuredNode.rule(
+        node.allow(Callers.rule(
                 "member", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "shop"));
         var secrets = AdminServiceGrpc.newBlockingStub(node.admin())
                 .listTopics(ListTopicsRequest.getDefaultInstance())
@@ -443,7 +442,7 @@ class SecuredCallsTest {
     @Test
     void observingServesEverybodyAndCounts() throws Exception {
         var other = java.nio.file.Files.createDirectories(folder.resolve("observing"));
-        try (var observing = SecuredNode.start(other, "observe", Map.of())) {
+        try (var observing = new Callers(Callers.setup(other, "observe").start())) {
             for (var channel :
                     Stream.of(observing.channel, observing.showing("Bearer x")).toList()) {
                 AdminServiceGrpc.newBlockingStub(channel).listTopics(ListTopicsRequest.getDefaultInstance());

@@ -1,3 +1,4 @@
+<!-- Not logback-test.xml: that would replace the logback.xml of a module that has these classes on its path. -->
 <configuration>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -6,14 +6,10 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigResult;
-import io.weirlog.server.config.ConfigSources;
-import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
@@ -21,48 +17,30 @@ import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.CreateTokenRequest;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Map;
 
-/// A node in this process that asks its clients who they are.
-final class SecuredNode implements AutoCloseable {
-    private static final String ADMIN_TOKEN = "0123456789abcdef0123456789abcdef";
-
+/// Calls a node that requires logins, as its super user or as other users. Closing it closes the node.
+final class Callers implements AutoCloseable {
     final Node node;
+    /// Without a login.
     final ManagedChannel channel;
 
-    private SecuredNode(Node node) {
-        this.node = node;
-        this.channel = NettyChannelBuilder.forAddress("127.0.0.1", node.clientPort())
-                .usePlaintext()
-                .build();
+    private final TestNode running;
+
+    /// @param running started from [#setup]
+    Callers(TestNode running) {
+        this.running = running;
+        this.node = running.node;
+        this.channel = running.channel;
     }
 
-    static SecuredNode start(Path folder, String mode, Map<ConfigKey<?>, String> more) throws Exception {
-        var token = Files.writeString(folder.resolve("admin-token"), ADMIN_TOKEN + "\n");
-        var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, folder.resolve("data").toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
-                .withFlag(ConfigKeys.AUTH_MODE, mode)
-                .withFlag(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, token.toString());
-        for (var setting : more.entrySet()) {
-            sources = sources.withFlag(setting.getKey(), setting.getValue());
-        }
-        return new SecuredNode(Node.start(config(sources)));
-    }
-
-    private static NodeConfig config(ConfigSources sources) {
-        return switch (NodeConfigLoader.load(sources)) {
-            case ConfigResult.Valid valid -> valid.config();
-            case ConfigResult.Invalid(var problems) -> throw new IllegalArgumentException(problems.toString());
-        };
+    /// A node with that `auth.mode`, which serves records over HTTP too.
+    static NodeSetup setup(Path folder, String mode) throws IOException {
+        return NodeSetup.secured(folder, mode)
+                .with(ConfigKeys.HTTP_PORT, "0")
+                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true");
     }
 
     Channel showing(String authorization) {
@@ -72,7 +50,7 @@ final class SecuredNode implements AutoCloseable {
     }
 
     Channel admin() {
-        return showing("Bearer " + ADMIN_TOKEN);
+        return showing("Bearer " + NodeSetup.ADMIN_TOKEN);
     }
 
     AccessServiceGrpc.AccessServiceBlockingStub access() {
@@ -117,7 +95,6 @@ final class SecuredNode implements AutoCloseable {
 
     @Override
     public void close() {
-        channel.shutdownNow();
-        node.close();
+        running.close();
     }
 }

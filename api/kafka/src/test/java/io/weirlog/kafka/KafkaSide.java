@@ -1,0 +1,79 @@
+package io.weirlog.kafka;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.node.ClientListener;
+import io.weirlog.server.node.ClientPort;
+import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.security.Guard;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Kafka's port of a node from [KafkaSetup]. It remembers the listener that the node opened last.
+final class KafkaSide implements ClientPort {
+    private final KafkaPort real = new KafkaPort();
+    private final Optional<Guard> guard;
+    private @Nullable KafkaListener listener;
+    private @Nullable ServedBroker broker;
+
+    /// @param guard if present, clients must log in, and it decides their rights
+    KafkaSide(Optional<Guard> guard) {
+        this.guard = guard;
+    }
+
+    static KafkaSide of(TestNode node) {
+        return node.protocol(KafkaSide.class);
+    }
+
+    /// The id that gRPC clients see, in Kafka's type.
+    static Uuid topicId(TestNode node, String topic) {
+        return ClusterView.uuid(node.client().admin().describeTopic(topic).id());
+    }
+
+    @Override
+    public String name() {
+        return real.name();
+    }
+
+    @Override
+    public ClientListener open(InetSocketAddress address, ServedBroker served) throws IOException {
+        var opened = guard.isPresent()
+                ? new KafkaListener(
+                        served.means().network().bootstrap(),
+                        address,
+                        KafkaListener.Answering.of(served, guard.get(), AuthMode.ON),
+                        KafkaListener.Bounds.of(served),
+                        served.means().tls())
+                : (KafkaListener) real.open(address, served);
+        listener = opened;
+        broker = served;
+        return opened;
+    }
+
+    /// For `bootstrap.servers`.
+    String address() {
+        return "127.0.0.1:" + port();
+    }
+
+    int port() {
+        return Objects.requireNonNull(listener).port();
+    }
+
+    ServedApis apis() {
+        return Objects.requireNonNull(listener).apis();
+    }
+
+    /// The rights that each API needs.
+    ApiRights rights() {
+        return new ApiRights(new TopicNaming(Objects.requireNonNull(broker).topics()), false);
+    }
+
+    MeterRegistry meters() {
+        return Objects.requireNonNull(broker).means().meters();
+    }
+}
