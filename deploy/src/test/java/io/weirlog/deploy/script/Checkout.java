@@ -63,7 +63,7 @@ record Checkout(Path root) {
     Run run(String command) {
         var builder = new ProcessBuilder("sh", "-c", command).directory(root.toFile());
         var environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("WEIRLOG_"));
+        environment.keySet().removeIf(name -> name.startsWith("WEIRLOG_") || name.startsWith("GATE_"));
         environment.put("JAVA_HOME", root.resolve("jdk").toString());
         environment.compute("PATH", (_, path) -> root.resolve("jdk/bin") + ":" + path);
         return Run.of(builder);

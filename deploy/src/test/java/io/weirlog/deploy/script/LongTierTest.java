@@ -108,7 +108,7 @@ class LongTierTest {
     }
 
     private List<String> order(int run) throws InterruptedException {
-        return checkout.run("WEIRLOG_CI_RUN=" + run + " .ci/long-order").success();
+        return checkout.run("GATE_RUN=" + run + " .ci/long-order").success();
     }
 
     private Run runAll(Instant until, String... files) {

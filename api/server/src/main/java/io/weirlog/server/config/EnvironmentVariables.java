@@ -18,6 +18,7 @@ final class EnvironmentVariables {
     private static final Set<String> RESERVED = Set.of(
             "WEIRLOG_HOME",
             "WEIRLOG_JAVA_OPTS",
+            "WEIRLOG_TRAIN",
             "WEIRLOG_CONFIG",
             "WEIRLOG_BOOTSTRAP_SERVER",
             "WEIRLOG_USER",

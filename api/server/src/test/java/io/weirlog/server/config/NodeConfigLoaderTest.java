@@ -230,6 +230,7 @@ class NodeConfigLoaderTest {
         var environment = Map.of(
                 "WEIRLOG_HOME", "/opt/weirlog",
                 "WEIRLOG_JAVA_OPTS", "-Xmx1g",
+                "WEIRLOG_TRAIN", "off",
                 "WEIRLOG_SERVICE_HOST", "10.0.0.1",
                 "WEIRLOG_SERVICE_PORT_CLIENTS", "7171",
                 "WEIRLOG_PORT", "tcp://10.0.0.1:7171",
