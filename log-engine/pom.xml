@@ -12,7 +12,7 @@
   <artifactId>weirlog-log-engine</artifactId>
   <name>Weirlog :: log-engine</name>
 
-  <properties><weirlog.test.forks>2</weirlog.test.forks><weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm></properties>
+  <properties><weirlog.test.forks>2</weirlog.test.forks></properties>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>
@@ -46,4 +46,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only the long tier computes long enough for the second compiler to pay off. -->
+      <id>long-tier</id>
+      <activation><property><name>weirlog.test.excluded</name></property></activation>
+      <properties>
+        <weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -23,6 +23,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// and no memory is taken beyond what the limits say. The long run is `-Dweirlog.fuzz.batches=1000000`.
 class BatchFuzzTest {
     private static final int BATCHES = Integer.getInteger("weirlog.fuzz.batches", 60_000);
+    private static final int QUICK_BATCHES = 6_000;
     private static final BatchLimits LIMITS = new BatchLimits(10_000, 60_000, false);
     private static final LogConfig CONFIG = LogConfig.builder()
             .messageBytesMax(LIMITS.batchBytesMax())
@@ -91,12 +93,22 @@ class BatchFuzzTest {
 
     @Test
     void theValidatorRefuses() throws Exception {
+        fuzzValidator(QUICK_BATCHES);
+    }
+
+    @Test
+    @Tag("long")
+    void theValidatorRefusesWithAllSeeds() throws Exception {
+        fuzzValidator(BATCHES);
+    }
+
+    private void fuzzValidator(int batches) throws Exception {
         var mutator = new BatchMutator();
         for (var good : mutator.corpus()) {
             assertInstanceOf(Valid.class, BatchValidator.validate(ByteBuffer.wrap(good), LIMITS, BOUNDS));
         }
         var refusals = new EnumMap<Reason, Integer>(Reason.class);
-        for (var seed = 0; seed < BATCHES; seed++) {
+        for (var seed = 0; seed < batches; seed++) {
             var batch = placed(mutator.mutate(new Random(seed)), seed);
             assertBounded("validator, seed " + seed, batch, bytes -> {
                 switch (BatchValidator.validate(bytes, LIMITS, BOUNDS)) {
@@ -108,7 +120,7 @@ class BatchFuzzTest {
                 }
             });
         }
-        System.out.println("the validator refused, of " + BATCHES + ": " + refusals);
+        System.out.println("the validator refused, of " + batches + ": " + refusals);
         // Keys are not wanted here: whether a record has one is no matter of damage.
         var all = EnumSet.complementOf(EnumSet.of(Reason.KEY_MISSING));
         assertEquals(all, refusals.keySet(), "the damage reaches every check");
@@ -131,9 +143,19 @@ class BatchFuzzTest {
     /// The reader gets what nobody has validated: a consumer's bytes, a file's.
     @Test
     void theReaderRefuses() throws Exception {
+        fuzzReader(QUICK_BATCHES);
+    }
+
+    @Test
+    @Tag("long")
+    void theReaderRefusesWithAllSeeds() throws Exception {
+        fuzzReader(BATCHES);
+    }
+
+    private void fuzzReader(int batches) throws Exception {
         var mutator = new BatchMutator();
         var refused = 0;
-        for (var seed = 0; seed < BATCHES; seed++) {
+        for (var seed = 0; seed < batches; seed++) {
             var batch = placed(mutator.mutate(new Random(seed)), seed);
             var problem = new boolean[1];
             assertBounded("reader, seed " + seed, batch, bytes -> {
@@ -146,16 +168,25 @@ class BatchFuzzTest {
             });
             refused += problem[0] ? 1 : 0;
         }
-        System.out.println("the reader refused " + refused + " of " + BATCHES);
-        assertTrue(refused > BATCHES / 4, refused + " refused");
+        System.out.println("the reader refused " + refused + " of " + batches);
+        assertTrue(refused > batches / 4, refused + " refused");
     }
 
     /// What a follower takes continues its log; what it refuses leaves the log as it was.
     @Test
     void theFollowerRefuses() throws Exception {
+        fuzzFollower(QUICK_BATCHES / 3);
+    }
+
+    @Test
+    @Tag("long")
+    void theFollowerRefusesWithAllSeeds() throws Exception {
+        fuzzFollower(BATCHES / 3);
+    }
+
+    private void fuzzFollower(int batches) throws Exception {
         var mutator = new BatchMutator();
         var refused = 0;
-        var batches = BATCHES / 3;
         var log = follower();
         for (var seed = 0; seed < batches; seed++) {
             var random = new Random(seed);

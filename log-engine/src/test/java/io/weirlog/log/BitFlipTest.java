@@ -10,6 +10,7 @@ import io.weirlog.log.fault.LossMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every bit of a segment that a disk may flip.
@@ -30,7 +31,17 @@ class BitFlipTest {
     }
 
     @Test
+    void flipsInASegmentAreDetected() throws Exception {
+        scanFlipped(17);
+    }
+
+    @Test
+    @Tag("long")
     void everyFlipInASegmentIsDetected() throws Exception {
+        scanFlipped(1);
+    }
+
+    private void scanFlipped(int bitsApart) throws Exception {
         var disk = segmentOf64Kib();
         var file = CrashRun.DIRECTORY.resolve("00000000000000000000.log");
         // No entry is ever due, so that one pair of indexes serves all scans.
@@ -42,8 +53,9 @@ class BitFlipTest {
         try (var indexes = SegmentIndexes.create(context, 0)) {
             var bits = 8L * disk.sizeBytes(file);
             assertTrue(bits >= 8L * SEGMENT_BYTES);
+            var flips = Math.ceilDiv(bits, bitsApart);
             var unnoticed = new ArrayList<Long>();
-            for (var bit = 0L; bit < bits; bit++) {
+            for (var bit = 0L; bit < bits; bit += bitsApart) {
                 disk.flipBit(file, bit);
                 var producers = new ScannedProducers(
                         context,
@@ -59,20 +71,30 @@ class BitFlipTest {
                 }
                 assertTrue(outcome.validBytes() <= bit / 8, "bit " + bit + " was found at " + outcome.validBytes());
             }
-            System.out.println(bits + " bits of a segment flipped: " + (bits - unnoticed.size()) + " detected, "
+            System.out.println(flips + " bits of a segment flipped: " + (flips - unnoticed.size()) + " detected, "
                     + unnoticed.size() + " harmless");
             // No bit of a segment means nothing.
             assertEquals(List.of(), unnoticed);
         }
     }
 
-    /// The same through the whole of opening a log, for every 331st bit.
+    /// The same through the whole of opening a log, for a sample of the bits.
     @Test
     void openingNamesTheDamage() throws Exception {
+        openFlipped(7 * 331);
+    }
+
+    @Test
+    @Tag("long")
+    void openingNamesTheDamageAtMoreBits() throws Exception {
+        openFlipped(331);
+    }
+
+    private void openFlipped(int bitsApart) throws Exception {
         var disk = segmentOf64Kib();
         var file = CrashRun.DIRECTORY.resolve("00000000000000000000.log");
         var openings = 0;
-        for (var bit = 0L; bit < 8L * disk.sizeBytes(file); bit += 331) {
+        for (var bit = 0L; bit < 8L * disk.sizeBytes(file); bit += bitsApart) {
             disk.flipBit(file, bit);
             var left = disk.recoverAs(LossMode.ALL_KEPT, 0);
             try {

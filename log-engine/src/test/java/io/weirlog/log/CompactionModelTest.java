@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,8 +35,18 @@ class CompactionModelTest {
 
     @Test
     void aCompactedLogIsWhatTheModelSays() throws Exception {
+        runSeeds(15);
+    }
+
+    @Test
+    @Tag("long")
+    void aCompactedLogIsWhatTheModelSaysWithAllSeeds() throws Exception {
+        runSeeds(SEEDS);
+    }
+
+    private void runSeeds(int seeds) throws Exception {
         var cleanings = 0;
-        for (var seed = 0; seed < SEEDS; seed++) {
+        for (var seed = 0; seed < seeds; seed++) {
             var place = directory.resolve("seed-" + seed);
             var run = new Run(place, seed);
             try {
@@ -50,7 +61,7 @@ class CompactionModelTest {
             }
             TestLogs.deleteDirectory(place);
         }
-        assertTrue(cleanings > SEEDS, "cleanings: " + cleanings);
+        assertTrue(cleanings > seeds, "cleanings: " + cleanings);
     }
 
     /// One log and its model.

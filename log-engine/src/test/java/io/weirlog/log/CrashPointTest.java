@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 
 /// The machine crashes at every boundary between two calls to the disk, and loses what was not synced in every
 /// way; what is left is opened, compared with the model, and used on.
-@Tag("long")
 class CrashPointTest {
     /// The long run is `-Dweirlog.crash.scripts=150 -Dweirlog.crash.losses=2`.
     private static final int RANDOM_SCRIPTS = Integer.getInteger("weirlog.crash.scripts", 6);
@@ -164,6 +163,13 @@ class CrashPointTest {
     }
 
     @Test
+    void everyBoundaryAndLossOfAShortScriptLeavesAGoodLog() {
+        var states = new Crashes("sync", Objects.requireNonNull(scripts().get("sync")), 0).look();
+        assertTrue(states >= 100, "only " + states + " states were looked at");
+    }
+
+    @Test
+    @Tag("long")
     void everyBoundaryAndLossLeavesAGoodLog() {
         var all = new ArrayList<Crashes>();
         scripts().forEach((name, steps) -> all.add(new Crashes(name, steps, 0)));
@@ -235,6 +241,7 @@ class CrashPointTest {
 
     /// KAFKA-5431: a tail of zeros is no damage, wherever a crash leaves it.
     @Test
+    @Tag("long")
     void preallocatedSegmentsAreRecoveredToo() {
         var states = crash(Stream.of("append", "roll", "close", "kill", "follow")
                 .map(name -> new Crashes(
@@ -274,6 +281,7 @@ class CrashPointTest {
     /// L6: after the first failed call nothing is written or synced any more, and no crash loses what was
     /// durable.
     @Test
+    @Tag("long")
     void aFailedCallPoisonsTheLog() throws Exception {
         var poisoned = 0;
         for (var script : scripts().entrySet()) {
@@ -303,6 +311,7 @@ class CrashPointTest {
     }
 
     @Test
+    @Tag("long")
     void aFullDiskPoisonsTheLog() throws Exception {
         for (var script : scripts().entrySet()) {
             var bytes = 0;

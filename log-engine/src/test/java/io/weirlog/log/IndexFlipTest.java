@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every bit of a segment's indexes that a disk may flip: no lookup gives another answer for it (X1, X2).
@@ -23,7 +24,6 @@ class IndexFlipTest {
             .build();
     private static final List<String> SUFFIXES = List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX);
     private static final int TIMES = 40;
-    private static final int LOOKUPS_APART = 3;
 
     /// Three segments with times that rise, fall and repeat.
     private static FaultyStorage threeSegments() throws Exception {
@@ -106,6 +106,16 @@ class IndexFlipTest {
 
     @Test
     void noFlipInACompletedSegmentChangesAnAnswer() throws Exception {
+        flipCompleted(29);
+    }
+
+    @Test
+    @Tag("long")
+    void noFlipInACompletedSegmentChangesAnAnswerOfMoreLookups() throws Exception {
+        flipCompleted(3);
+    }
+
+    private void flipCompleted(int lookupsApart) throws Exception {
         var disk = threeSegments();
         var bases = bases(disk);
         assertTrue(bases.size() >= 3, "segments: " + bases);
@@ -116,7 +126,7 @@ class IndexFlipTest {
             var file = context(disk).segmentFile(bases.getFirst(), suffix);
             for (var bit = 0L; bit < 8 * disk.sizeBytes(file); bit++) {
                 // The bits beside this one meet the other lookups.
-                for (var i = (int) (bit % LOOKUPS_APART); i < lookups.size(); i += LOOKUPS_APART) {
+                for (var i = (int) (bit % lookupsApart); i < lookups.size(); i += lookupsApart) {
                     // Each lookup meets indexes that were opened before the flip, so that only it can notice.
                     var reader = coldReader(disk, bases);
                     var _ = lookups.get((i + 1) % lookups.size()).run(reader);
@@ -128,19 +138,29 @@ class IndexFlipTest {
                 flips++;
             }
         }
-        System.out.println(flips + " flips in two indexes, " + lookups.size() / LOOKUPS_APART + " lookups each");
+        System.out.println(flips + " flips in two indexes, " + lookups.size() / lookupsApart + " lookups each");
         assertTrue(flips > 800, flips + " flips");
     }
 
     /// The flip is there before the segment is opened, or comes while it is written; the owner then goes on.
     @Test
     void noFlipInAnActiveSegmentChangesAnAnswer() throws Exception {
+        flipActive(7);
+    }
+
+    @Test
+    @Tag("long")
+    void noFlipInAnActiveSegmentChangesAnAnswerAtAnyBit() throws Exception {
+        flipActive(1);
+    }
+
+    private void flipActive(int bitsApart) throws Exception {
         var left = threeSegments();
         var active = bases(left).getLast();
         var names = context(left);
         for (var suffix : SUFFIXES) {
             Path file = names.segmentFile(active, suffix);
-            for (var bit = 0L; bit < 8 * left.sizeBytes(file); bit++) {
+            for (var bit = 0L; bit < 8 * left.sizeBytes(file); bit += bitsApart) {
                 var before = left.recoverAs(LossMode.ALL_KEPT, 0);
                 before.flipBit(file, bit);
                 var whileOpen = left.recoverAs(LossMode.ALL_KEPT, 0);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,14 +37,24 @@ class PartitionLogModelTest {
 
     @Test
     void aLogDoesWhatAListDoes() throws Exception {
-        for (var seed = 0; seed < SEEDS; seed++) {
+        runSeeds(72);
+    }
+
+    @Test
+    @Tag("long")
+    void aLogDoesWhatAListDoesWithAllSeeds() throws Exception {
+        runSeeds(SEEDS);
+    }
+
+    private void runSeeds(int seeds) throws Exception {
+        for (var seed = 0; seed < seeds; seed++) {
             try {
                 run(seed);
             } catch (Exception | AssertionError e) {
                 throw new AssertionError("seed " + seed, e);
             }
         }
-        System.out.println(SEEDS + " seeds of " + STEPS + " steps each");
+        System.out.println(seeds + " seeds of " + STEPS + " steps each");
     }
 
     private void run(int seed) throws Exception {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// P2: what a log knows of its producers is what its batches say, whatever has become of it: closed or killed, cut,
@@ -28,14 +29,24 @@ class ProducersModelTest {
 
     @Test
     void theTableIsWhatTheLogSays() throws Exception {
-        for (var seed = 0; seed < SEEDS; seed++) {
+        runSeeds(50);
+    }
+
+    @Test
+    @Tag("long")
+    void theTableIsWhatTheLogSaysWithAllSeeds() throws Exception {
+        runSeeds(SEEDS);
+    }
+
+    private void runSeeds(int seeds) throws Exception {
+        for (var seed = 0; seed < seeds; seed++) {
             try {
                 new Run(seed).run();
             } catch (Exception | AssertionError e) {
                 throw new AssertionError("seed " + seed, e);
             }
         }
-        assertTrue(aborted > SEEDS, aborted + " aborted transactions");
+        assertTrue(aborted > seeds, aborted + " aborted transactions");
     }
 
     private final class Run {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,14 +58,24 @@ class RecoveryTest {
     }
 
     @Test
+    void aTornEndIsCut() throws Exception {
+        tearTheEnd(11);
+    }
+
+    @Test
+    @Tag("long")
     void aTornEndIsCutWhereverItIsTorn() throws Exception {
+        tearTheEnd(1);
+    }
+
+    private void tearTheEnd(int bytesApart) throws Exception {
         var origin = directory.resolve("origin");
         var records = writeAndDie(origin);
         var kept = records.subList(0, records.size() - 3);
         var last = lastSegment(origin);
         var sizeBytes = Files.size(origin.resolve(last));
         var batchBytes = TestLogs.batch(3, 50).remaining();
-        for (var tornBytes = 1; tornBytes <= batchBytes; tornBytes++) {
+        for (var tornBytes = 1; tornBytes <= batchBytes; tornBytes += bytesApart) {
             for (var zeroed : new boolean[] {false, true}) {
                 if (zeroed && tornBytes == 1) {
                     continue; // The batch ends with a zero: it would be whole again.
@@ -92,16 +103,26 @@ class RecoveryTest {
         }
     }
 
-    /// L3: every byte of what was synced, in the segment that a dead process was writing to.
+    /// L3: the synced bytes in the segment that a dead process was writing to.
     @Test
     void damageToWhatWasSyncedIsToldAndNothingIsCut() throws Exception {
+        damageSyncedBytes(11);
+    }
+
+    @Test
+    @Tag("long")
+    void damageToWhatWasSyncedIsToldAndNothingIsCutAtAnyByte() throws Exception {
+        damageSyncedBytes(1);
+    }
+
+    private void damageSyncedBytes(int bytesApart) throws Exception {
         var origin = directory.resolve("origin");
         writeAndDie(origin);
         var last = lastSegment(origin);
         var bytes = Files.readAllBytes(origin.resolve(last));
         var syncedBytes = bytes.length - TestLogs.batch(3, 50).remaining();
         assertTrue(syncedBytes > 0, "the last segment holds something synced");
-        for (var at = 0; at < syncedBytes; at++) {
+        for (var at = 0; at < syncedBytes; at += bytesApart) {
             var place = directory.resolve("damaged-" + at);
             TestLogs.copyDirectory(origin, place);
             var damaged = bytes.clone();

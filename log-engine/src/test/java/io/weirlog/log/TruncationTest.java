@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +45,19 @@ class TruncationTest {
 
     /// Dies before every single change that a truncation makes on disk.
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 6, 7, 20, 39, 41})
+    @ValueSource(longs = {7, 41})
     void aTruncationThatIsCutShortLeavesALogBetweenOldAndNew(long offset) throws Exception {
+        interruptTruncation(offset);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(longs = {0, 1, 6, 20, 39})
+    void aTruncationThatIsCutShortLeavesALogBetweenOldAndNewAtMoreOffsets(long offset) throws Exception {
+        interruptTruncation(offset);
+    }
+
+    private void interruptTruncation(long offset) throws Exception {
         var origin = directory.resolve("origin");
         var records = write(origin);
         var kept = offset / RECORDS * RECORDS;
@@ -83,8 +95,19 @@ class TruncationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 5, 6, 42, 1000})
+    @ValueSource(longs = 42)
     void aFullTruncationThatIsCutShortLeavesOldRecordsOrTheNewLog(long start) throws Exception {
+        interruptFullTruncation(start);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(longs = {0, 5, 6, 1000})
+    void aFullTruncationThatIsCutShortLeavesOldRecordsOrTheNewLogAtMoreOffsets(long start) throws Exception {
+        interruptFullTruncation(start);
+    }
+
+    private void interruptFullTruncation(long start) throws Exception {
         var origin = directory.resolve("origin");
         var records = write(origin);
         var finished = false;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,7 +54,18 @@ class RecordRoundTripTest {
     @ParameterizedTest
     @EnumSource(Compression.class)
     void damagedBatchesAreRefusedOrReadButNeverBreakTheReader(Compression compression) throws Exception {
-        for (var seed = 0; seed < 20 * SEEDS; seed++) {
+        readDamagedBatches(compression, SEEDS);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @EnumSource(Compression.class)
+    void damagedBatchesAreRefusedOrReadButNeverBreakTheReaderWithAllSeeds(Compression compression) throws Exception {
+        readDamagedBatches(compression, 20 * SEEDS);
+    }
+
+    private void readDamagedBatches(Compression compression, int seeds) throws Exception {
+        for (var seed = 0; seed < seeds; seed++) {
             var random = new Random(seed);
             var buffer = build(compression, randomRecords(random), random);
             damage(buffer, random);
