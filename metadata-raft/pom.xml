@@ -12,7 +12,10 @@
   <artifactId>weirlog-metadata-raft</artifactId>
   <name>Weirlog :: metadata-raft</name>
 
-  <properties><weirlog.test.forks>3</weirlog.test.forks><weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm></properties>
+  <properties>
+    <!-- Several quorums share one process. A full collection would outlast their election timeout of 200 ms. -->
+    <weirlog.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseG1GC -XX:MaxGCPauseMillis=30 -Xms512m</weirlog.test.jvm>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>

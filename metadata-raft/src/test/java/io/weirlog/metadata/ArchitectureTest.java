@@ -5,15 +5,15 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
+    /// A search by package would open every library on the class path.
     private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.weirlog.metadata");
+            .importUrl(
+                    MetadataQuorum.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
     void onlyOnePackageKnowsRatis() {

@@ -12,13 +12,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Connections between voters whose other end is gone without a word, as when a pod comes back with another address:
 /// they do not break, and nobody answers.
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class DeadConnectionsTest {
     private static final int VOTERS = 3;
 
@@ -51,6 +55,7 @@ class DeadConnectionsTest {
     }
 
     @Test
+    @Tag("long")
     void aVoterThatIsReachedByNewConnectionsOnlyIsReached() throws Exception {
         try (var cluster = cluster().startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));

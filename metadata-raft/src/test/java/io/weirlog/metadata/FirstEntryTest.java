@@ -19,10 +19,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The first election of a new quorum may be won twice: the first winner has written the log's first entry and was
 /// not heard any more, another one wrote it again in a later term.
 @Timeout(90)
+@Execution(ExecutionMode.CONCURRENT)
 class FirstEntryTest {
     private static final QuorumConfig.Tuning TUNING =
             new QuorumConfig.Tuning(50_000, 1 << 20, Duration.ofSeconds(5), 10_000);

@@ -17,12 +17,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Voters come and go while the quorum works.
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class MembershipTest {
     @TempDir
     Path directory;
@@ -93,6 +97,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("long")
     void theLogSaysWhoVotesAfterARestart() throws Exception {
         try (var cluster = new QuorumCluster(directory, 1, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
@@ -113,6 +118,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("long")
     void aWipedVoterIsReplacedByRemovingAndAddingIt() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));

@@ -27,9 +27,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A real Raft group of one voter on a real disk.
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class MetadataQuorumTest {
     private static final UUID CLUSTER = UUID.fromString("5f0e9c1e-7a54-4c0e-9a26-3f4f5c1d2b3a");
     private static final Duration READY_MAX = Duration.ofSeconds(20);

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -210,7 +211,12 @@ final class QuorumCluster implements AutoCloseable {
     @Override
     public void close() {
         // All at once: each takes up to a second.
-        running.values().parallelStream().forEach(MetadataQuorum::close);
+        try (var closers = Executors.newCachedThreadPool()) {
+            running.values().stream()
+                    .map(node -> CompletableFuture.runAsync(node::close, closers))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
         running.clear();
     }
 }

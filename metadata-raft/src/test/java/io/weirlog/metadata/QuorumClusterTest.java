@@ -20,9 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Real Raft groups of several voters.
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class QuorumClusterTest {
     /// Small enough for a few hundred commands to make snapshots and to fill several log files.
     static final QuorumConfig.Tuning SMALL = new QuorumConfig.Tuning(50, 16 << 10, Duration.ofSeconds(10));

@@ -15,8 +15,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Timeout(60)
+@Isolated("Ratis keeps the metrics of all members with one id together")
 class QuorumMetersTest {
     private final MeterRegistry registry = new SimpleMeterRegistry();
 

@@ -19,23 +19,34 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Two of three controllers have lost their disks, or one was restored from a backup: it goes on alone, and gets
 /// others.
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class SoleVoterTest {
     @TempDir
     Path directory;
 
-    /// @param topics so many that the log has snapshots and several files, or none
-    @ParameterizedTest
-    @ValueSource(ints = {5, 130})
-    void theLastVoterGoesOnAlone(int topics) throws Exception {
+    @Test
+    @Tag("long")
+    void theLastVoterGoesOnAloneWithoutASnapshot() throws Exception {
+        goOnAlone(5);
+    }
+
+    /// The log has snapshots and several files.
+    @Test
+    void theLastVoterGoesOnAlone() throws Exception {
+        goOnAlone(130);
+    }
+
+    private void goOnAlone(int topics) throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumClusterTest.SMALL).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
             for (int i = 0; i < topics; i++) {

@@ -19,9 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Voters that disagree are found out (M2).
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class StateCheckTest {
     private static final QuorumConfig.Tuning CHECKED_OFTEN =
             new QuorumConfig.Tuning(100, 16 << 10, Duration.ofSeconds(10), 10);

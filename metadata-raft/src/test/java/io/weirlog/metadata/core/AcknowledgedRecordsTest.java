@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of a partition whose brokers are killed, lose power or disks, come back, join and leave the
@@ -34,8 +35,18 @@ class AcknowledgedRecordsTest {
 
     @Test
     void whoeverIsTrustedHoldsThem() {
+        runSeeds(2_000);
+    }
+
+    @Test
+    @Tag("long")
+    void whoeverIsTrustedHoldsThemWithAllSeeds() {
+        runSeeds(SEEDS);
+    }
+
+    private void runSeeds(int seeds) {
         var counts = new TreeMap<String, Integer>();
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < seeds; seed++) {
             var history = new History(seed, counts);
             try {
                 history.run();
@@ -44,11 +55,11 @@ class AcknowledgedRecordsTest {
                         "seed " + seed + ": " + e.getMessage() + "\n" + String.join("\n", history.story), e);
             }
         }
-        System.out.println(SEEDS + " histories: " + counts);
+        System.out.println(seeds + " histories: " + counts);
         assertEquals(
                 List.of(),
                 counts.entrySet().stream()
-                        .filter(count -> count.getValue() < SEEDS / 20)
+                        .filter(count -> count.getValue() < seeds / 20)
                         .toList(),
                 "these hardly happened");
     }

@@ -6,10 +6,13 @@ import io.weirlog.metadata.codec.SnapshotCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Refusals are kept as a part of the state (M2), so voters must word them alike in whatever language their machines
 /// are set up.
+@Isolated("changes the default locale")
 class LanguageTest {
     private static final int SEEDS = 300;
     private static final int COMMANDS = 100;
@@ -19,7 +22,17 @@ class LanguageTest {
 
     @Test
     void votersDecideAlikeInAllLanguages() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        runSeeds(50);
+    }
+
+    @Test
+    @Tag("long")
+    void votersDecideAlikeInAllLanguagesWithAllSeeds() {
+        runSeeds(SEEDS);
+    }
+
+    private void runSeeds(int seeds) {
+        for (long seed = 0; seed < seeds; seed++) {
             var commands = new RandomCommands(seed);
             var log = new ArrayList<MetadataCommand>();
             var state = MetadataState.EMPTY;

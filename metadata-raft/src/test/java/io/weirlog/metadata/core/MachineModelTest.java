@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random command sequences against what must always hold. Each seed is a whole history.
@@ -38,8 +39,18 @@ class MachineModelTest {
 
     @Test
     void randomHistories() {
+        runSeeds(250);
+    }
+
+    @Test
+    @Tag("long")
+    void randomHistoriesWithAllSeeds() {
+        runSeeds(SEEDS);
+    }
+
+    private void runSeeds(int seeds) {
         var totals = new TreeMap<String, Integer>();
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < seeds; seed++) {
             try {
                 var history = new History(seed);
                 history.run();
@@ -50,15 +61,15 @@ class MachineModelTest {
         }
         System.out.printf(
                 "%d histories of %d commands, each replayed from zero and from each of its snapshots: %s%n",
-                SEEDS, COMMANDS, totals);
+                seeds, COMMANDS, totals);
         // A test of refusals only would prove nothing.
         assertEquals(
                 List.of(),
                 totals.entrySet().stream()
-                        .filter(total -> total.getValue() < SEEDS / 250)
+                        .filter(total -> total.getValue() < seeds / 250)
                         .toList());
-        assertTrue(totals.getOrDefault("accepted", 0) > SEEDS * COMMANDS / 5, "accepted: " + totals);
-        assertTrue(totals.getOrDefault("retried", 0) > SEEDS * COMMANDS / 10, "retried: " + totals);
+        assertTrue(totals.getOrDefault("accepted", 0) > seeds * COMMANDS / 5, "accepted: " + totals);
+        assertTrue(totals.getOrDefault("retried", 0) > seeds * COMMANDS / 10, "retried: " + totals);
     }
 
     /// One history, with its own simple idea of what the state should be.

@@ -25,9 +25,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The files of real voters, read without them.
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class MetadataFilesTest {
     private static final UUID CLUSTER = new UUID(0, 77);
 

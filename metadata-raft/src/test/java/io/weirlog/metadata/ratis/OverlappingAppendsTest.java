@@ -37,10 +37,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// A leader that connects anew sends again what may still arrive over its former connection, as after a network was
 /// cut for some seconds. The follower gets both at the same time.
 @Timeout(60)
+@Isolated("injects code into all Raft servers of the process")
 class OverlappingAppendsTest {
     private static final UUID CLUSTER = UUID.fromString("00000000-0000-0000-0000-00000000000c");
     private static final BrokerId LEADER = new BrokerId(1);

@@ -40,9 +40,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// What only somebody who knows Ratis can do to a quorum.
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class RatisNodeTest {
     private static final UUID CLUSTER = UUID.fromString("00000000-0000-0000-0000-00000000000b");
     private static final RaftPeerId OWN_ID = RaftPeerId.valueOf("1");
