@@ -12,8 +12,6 @@
   <artifactId>weirlog-replication</artifactId>
   <name>Weirlog :: replication</name>
 
-  <properties><weirlog.test.forks>3</weirlog.test.forks><weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm></properties>
-
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId></dependency>

@@ -41,9 +41,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A follower with a real log, whose leader sends what it must not.
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class BadLeaderTest {
     private static final TopicPartition ID = new TopicPartition(new TopicId(new UUID(3, 3)), 0);
     private static final BrokerId SELF = new BrokerId(1);
@@ -153,17 +156,17 @@ class BadLeaderTest {
     /// on its way.
     @Test
     void aReplicaThatWasLetGoAndComesBackBeginsAnew() throws Exception {
+        var open = nextOpen();
         for (var times = 0; times < 30; times++) {
-            var former = accept(0);
+            var former = accept(open, 0);
             send(former, batch(0, EPOCH.value()));
             awaitAck(1);
             partitions().delete(ID);
             said.clear();
             follow();
-            var open = nextOpen();
+            open = nextOpen();
             assertTrue(open.session().value() > former.value(), open + " after " + former);
             assertEquals(Offset.ZERO, open.logEnd());
-            listener().ended("so that it opens once more");
         }
         assertTrue(Files.exists(folder.resolve("t-0")));
     }
@@ -178,7 +181,10 @@ class BadLeaderTest {
 
     /// Answers the next opening: the follower's log is a prefix up to `end`.
     private StreamSession accept(long end) throws InterruptedException {
-        var open = nextOpen();
+        return accept(nextOpen(), end);
+    }
+
+    private StreamSession accept(FollowerMessage.Open open, long end) {
         assertEquals(new Offset(end), open.logEnd());
         listener()
                 .received(new FromLeader(

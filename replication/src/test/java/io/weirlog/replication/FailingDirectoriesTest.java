@@ -33,8 +33,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Two brokers with two data directories each, and a partition in each of these.
+@Execution(ExecutionMode.CONCURRENT)
 class FailingDirectoriesTest {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
     private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);

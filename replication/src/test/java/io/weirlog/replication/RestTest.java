@@ -7,8 +7,11 @@ import io.weirlog.log.LogConfig;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A partition with which nothing happens gets no ticks.
+@Execution(ExecutionMode.CONCURRENT)
 class RestTest extends ThreeBrokers {
     private static final Duration LAG_MAX = Duration.ofSeconds(3);
 

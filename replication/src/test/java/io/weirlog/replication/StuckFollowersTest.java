@@ -19,8 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The streams between the brokers live all the time: only single partitions on them have stopped.
+@Execution(ExecutionMode.CONCURRENT)
 class StuckFollowersTest extends ThreeBrokers {
     /// Nothing is written meanwhile, so that the failed replica has acknowledged all there is.
     @Test

@@ -33,9 +33,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /// A tick may wait in a busy shard, behind the beginning of a role that is later than the tick was asked for.
+@Isolated("reads the log of all shards")
 class TickTest {
     private static final BrokerId SELF = new BrokerId(1);
     private static final BrokerId OTHER = new BrokerId(2);
@@ -109,6 +111,10 @@ class TickTest {
             assertTrue(partitions.awaitOpen(List.of(BUSY, FOLLOWED), 20_000));
             awaitATick();
             clock.stepNanos.addAndGet(-TimeUnit.HOURS.toNanos(1));
+            // A partition skips ticks from before its last one, until something wakes it.
+            partitions.assign(assignment(BUSY, OTHER, 1));
+            partitions.assign(assignment(FOLLOWED, OTHER, 1));
+
             for (var id : List.of(BUSY, FOLLOWED)) {
                 await(() -> partitions.view(id).orElseThrow() instanceof PartitionView.Failed);
             }

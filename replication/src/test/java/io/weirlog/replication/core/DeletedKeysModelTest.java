@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three real logs under random appends, cleanings, interruptions and elections, some of them kept by an older
@@ -203,7 +204,17 @@ class DeletedKeysModelTest {
 
     @Test
     void allHoldWhatWasCommittedAndNothingElse() throws Exception {
-        for (var seed = 0; seed < SEEDS; seed++) {
+        runSeeds(30);
+    }
+
+    @Test
+    @Tag("long")
+    void allHoldWhatWasCommittedAndNothingElseWithAllSeeds() throws Exception {
+        runSeeds(SEEDS);
+    }
+
+    private void runSeeds(int seeds) throws Exception {
+        for (var seed = 0; seed < seeds; seed++) {
             var cluster = new Cluster(seed);
             try {
                 for (var i = 0; i < STEPS; i++) {
