@@ -14,7 +14,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <weirlog.test.forks>2</weirlog.test.forks>
   </properties>
 
   <dependencies>

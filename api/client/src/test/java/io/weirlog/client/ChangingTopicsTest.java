@@ -16,8 +16,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Topics that get partitions, go, or come again while a client uses them.
+@Execution(ExecutionMode.CONCURRENT)
 class ChangingTopicsTest {
     private static final Duration STEP = Duration.ofMillis(20);
 

@@ -17,8 +17,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// What the consumer does when streams break, offsets are gone or bytes are damaged.
+@Execution(ExecutionMode.CONCURRENT)
 class ConsumerFailureTest {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final PartitionRef P0 = new PartitionRef("t", 0);

@@ -17,8 +17,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Positions that change while a stream is open and has not named its partitions yet.
+@Execution(ExecutionMode.CONCURRENT)
 class ConsumerPositionTest {
     private static final Duration STEP = Duration.ofMillis(20);
     private static final PartitionRef P0 = new PartitionRef("t", 0);

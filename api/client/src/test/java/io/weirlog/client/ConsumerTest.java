@@ -26,10 +26,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What the consumer does when nothing goes wrong.
+@Execution(ExecutionMode.CONCURRENT)
 class ConsumerTest {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final PartitionRef P0 = new PartitionRef("t", 0);
@@ -78,7 +81,11 @@ class ConsumerTest {
     static List<ConsumerRecord> readToEnd(Consumer consumer) {
         var records = new ArrayList<ConsumerRecord>();
         Await.until("caught up", () -> {
-            records.addAll(consumer.poll(STEP));
+            // Await pauses between attempts, which adds up where a poll returns one record.
+            boolean arrived;
+            do {
+                arrived = records.addAll(consumer.poll(STEP));
+            } while (arrived && !consumer.caughtUp());
             return consumer.caughtUp();
         });
         return records;

@@ -27,9 +27,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A client whose first broker goes, or hangs.
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class OtherBrokersTest {
     private static final Address A = new Address("a", 1);
     private static final Address B = new Address("b", 1);

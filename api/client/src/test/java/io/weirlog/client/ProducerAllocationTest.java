@@ -10,9 +10,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Holds what a record costs in garbage. The network's threads are not counted: they serve the test's broker too.
 @Timeout(120)
+@Isolated("measures the allocations of threads")
 class ProducerAllocationTest {
     private static final int VALUE_BYTES = 1024;
     private static final int RECORDS = 20_000;

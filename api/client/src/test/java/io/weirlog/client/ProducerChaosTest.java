@@ -16,11 +16,15 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A broker that refuses, breaks streams before and after appending, and says it does not know: whatever it does, the
 /// log stays in order, and what the producer told of each record is true.
+@Execution(ExecutionMode.CONCURRENT)
 class ProducerChaosTest {
     private static final int RECORDS = 1_500;
     private static final Problem OVERLOADED =
@@ -29,21 +33,28 @@ class ProducerChaosTest {
             Problems.problem(Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_BATCH_MALFORMED, "bad");
 
     @ParameterizedTest
+    @CsvSource({"false, 1, 1", "false, 5, 4", "true, 1, 1", "true, 5, 4"})
+    void tellsTheTruth(boolean idempotent, int inFlight, long seed) {
+        run(idempotent, inFlight, seed);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
     @CsvSource({
-        "false, 1, 1",
         "false, 1, 2",
-        "false, 5, 4",
         "false, 5, 5",
         "false, 5, 6",
-        "true, 1, 1",
         "true, 1, 2",
-        "true, 5, 4",
         "true, 5, 5",
         "true, 5, 6",
         "true, 5, 7",
         "true, 5, 8"
     })
-    void tellsTheTruth(boolean idempotent, int inFlight, long seed) {
+    void tellsTheTruthWithMoreSeeds(boolean idempotent, int inFlight, long seed) {
+        run(idempotent, inFlight, seed);
+    }
+
+    private void run(boolean idempotent, int inFlight, long seed) {
         var name = (idempotent ? "idempotent, " : "") + "in flight " + inFlight + ", seed " + seed;
         try (var broker = InMemoryBroker.start();
                 var client = WeirlogClient.connect(broker.address())) {

@@ -15,8 +15,10 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// What a producer keeps in memory, measured by what is left of the heap.
+@Isolated("measures the heap")
 class ProducerMemoryTest {
     private static final int BUFFER_BYTES = 32 * 1024 * 1024;
     /// The memory that records lie in is never filled completely.

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,7 +74,18 @@ class ProducerRetryTest extends FailingBroker {
     @ParameterizedTest
     @ValueSource(ints = {1, 5})
     void refusalsNeitherReorderNorLoseNorDouble(int inFlight) {
-        for (var seed = 0L; seed < 5; seed++) {
+        refuseAtRandom(inFlight, 1);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(ints = {1, 5})
+    void refusalsNeitherReorderNorLoseNorDoubleWithAllSeeds(int inFlight) {
+        refuseAtRandom(inFlight, 5);
+    }
+
+    private void refuseAtRandom(int inFlight, int seeds) {
+        for (var seed = 0L; seed < seeds; seed++) {
             broker.emptyTopic("t");
             var random = new Random(seed);
             for (var i = 0; i < 150; i++) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -225,14 +226,25 @@ class SequencedWindowTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5})
     void appendsEachBatchOnceAndInOrder(int sizeMax) {
+        runSeeds(sizeMax, 300);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(ints = {1, 2, 5})
+    void appendsEachBatchOnceAndInOrderWithAllSeeds(int sizeMax) {
+        runSeeds(sizeMax, 3_000);
+    }
+
+    private void runSeeds(int sizeMax, int seeds) {
         var fates = new HashMap<String, Integer>();
-        for (var seed = 0L; seed < 3_000; seed++) {
+        for (var seed = 0L; seed < seeds; seed++) {
             new Simulation(sizeMax, seed, fates).run();
         }
         System.out.println("window of " + sizeMax + ": " + fates);
         assertTrue(fates.keySet()
                 .containsAll(Set.of("appended", "NOT_APPENDED", "UNKNOWN", "next epoch", "late copy", "split")));
-        assertTrue(fates.getOrDefault("appended", 0) > 3_000 * 15);
+        assertTrue(fates.getOrDefault("appended", 0) > seeds * 15);
     }
 
     private static final class Simulation {
