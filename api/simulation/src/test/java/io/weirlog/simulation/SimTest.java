@@ -1,6 +1,7 @@
 package io.weirlog.simulation;
 
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -8,6 +9,13 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 /// happens: `./check sim --seed S`.
 class SimTest {
     @Test
+    @DisabledIfSystemProperty(named = "weirlog.sim.seed", matches = ".*", disabledReason = "one seed is replayed")
+    void aSampleAndTheSeedsThatOnceFailedComeToRest() throws Exception {
+        Sweeps.ofSampleAndFailedSeeds();
+    }
+
+    @Test
+    @Tag("long")
     void nothingIsLostAndTheClusterComesToRest() throws Exception {
         var only = Long.getLong("weirlog.sim.seed");
         if (only != null) {
@@ -19,6 +27,7 @@ class SimTest {
     }
 
     @Test
+    @Tag("long")
     @DisabledIfSystemProperty(named = "weirlog.sim.seed", matches = ".*", disabledReason = "one seed is replayed")
     void transactionsAndGroupsWorkTogether() throws Exception {
         Sweeps.withTransactionsAndGroups();

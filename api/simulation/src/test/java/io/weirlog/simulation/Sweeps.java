@@ -21,6 +21,8 @@ final class Sweeps {
     private static final int SEEDS_WITH_BOTH =
             Integer.getInteger("weirlog.sim.both", Integer.getInteger("weirlog.sim.seeds", 200));
     private static final long FIRST = Long.getLong("weirlog.sim.first", 1);
+    private static final int QUICK_SEEDS = 50;
+    private static final int QUICK_SEEDS_WITH_BOTH = 10;
     private static final int TRACES_MAX = 10;
     private static final Path TRACES = Path.of("target", "simulation");
 
@@ -42,12 +44,25 @@ final class Sweeps {
         sweep(LongStream.range(FIRST, FIRST + SEEDS).toArray());
     }
 
+    /// Runs the seeds of the quick tier.
+    static void ofSampleAndFailedSeeds() throws IOException {
+        sweep(Stream.of(
+                        LongStream.range(FIRST, FIRST + QUICK_SEEDS),
+                        seedsWithBoth().limit(QUICK_SEEDS_WITH_BOTH),
+                        FailedSeeds.CLUSTER.seeds(),
+                        BugSeeds.read().values().stream().mapToLong(BugSeeds.Start::seed))
+                .flatMapToLong(seeds -> seeds)
+                .distinct()
+                .toArray());
+    }
+
     /// Only one seed in fifteen has both.
+    private static LongStream seedsWithBoth() {
+        return LongStream.iterate(FIRST, seed -> seed + 1).filter(Sweeps::hasTransactionsAndGroups);
+    }
+
     static void withTransactionsAndGroups() throws IOException {
-        var seeds = LongStream.iterate(FIRST, seed -> seed + 1)
-                .filter(Sweeps::hasTransactionsAndGroups)
-                .limit(SEEDS_WITH_BOTH)
-                .toArray();
+        var seeds = seedsWithBoth().limit(SEEDS_WITH_BOTH).toArray();
         var outcomes = sweep(seeds);
         System.out.printf(
                 "%d seeds with transactions and groups: %d transactions committed, %d aborted%n",

@@ -3,18 +3,22 @@ package io.weirlog.server.group.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.simulation.FailedSeeds;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs groups under as many seeds as asked for, `-Dweirlog.groups.seeds=N`, from `-Dweirlog.groups.first=F` on; a seed
 /// that fails is printed, and fails again with `-Dweirlog.groups.seed=S`.
 class GroupSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.groups.seeds", 2_500);
+    private static final int QUICK_SEEDS = 250;
     private static final long FIRST = Long.getLong("weirlog.groups.first", 1);
 
     /// What became of one seed.
@@ -25,9 +29,19 @@ class GroupSimTest {
     }
 
     @Test
-    void promisesAreKeptAndGroupsComeToRest() {
+    void promisesAreKeptAndGroupsComeToRest() throws IOException {
+        runGroups(withFailedSeeds(QUICK_SEEDS));
+    }
+
+    @Test
+    @Tag("long")
+    void promisesAreKeptAndGroupsComeToRestWithAllSeeds() {
+        runGroups(first(SEEDS));
+    }
+
+    private void runGroups(LongStream seeds) {
         run(
-                SEEDS,
+                seeds,
                 false,
                 List.of(
                         "commits acknowledged",
@@ -43,9 +57,19 @@ class GroupSimTest {
 
     /// Kafka's clients, whose leader assigns.
     @Test
-    void classicGroupsComeToRest() {
+    void classicGroupsComeToRest() throws IOException {
+        runClassicGroups(withFailedSeeds(QUICK_SEEDS / 5));
+    }
+
+    @Test
+    @Tag("long")
+    void classicGroupsComeToRestWithAllSeeds() {
+        runClassicGroups(first(SEEDS / 5));
+    }
+
+    private void runClassicGroups(LongStream seeds) {
         run(
-                SEEDS / 5,
+                seeds,
                 true,
                 List.of(
                         "commits acknowledged",
@@ -59,17 +83,23 @@ class GroupSimTest {
                         "refused: FENCED_MEMBER"));
     }
 
-    private static void run(int seeds, boolean isClassic, List<String> mustHappen) {
+    private static LongStream first(int count) {
+        return LongStream.range(FIRST, FIRST + count);
+    }
+
+    private static LongStream withFailedSeeds(int count) throws IOException {
+        return LongStream.concat(first(count), FailedSeeds.GROUPS.seeds());
+    }
+
+    private static void run(LongStream seeds, boolean isClassic, List<String> mustHappen) {
         var only = Long.getLong("weirlog.groups.seed");
         if (only != null) {
             run(only, isClassic);
             return;
         }
         var started = System.nanoTime();
-        var outcomes = LongStream.range(FIRST, FIRST + seeds)
-                .parallel()
-                .mapToObj(seed -> outcome(seed, isClassic))
-                .toList();
+        var outcomes =
+                seeds.parallel().mapToObj(seed -> outcome(seed, isClassic)).toList();
         var failures = outcomes.stream()
                 .flatMap(outcome -> outcome instanceof Outcome.Failed(var what) ? Stream.of(what) : Stream.empty())
                 .toList();

@@ -3,11 +3,14 @@ package io.weirlog.server.transaction.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.simulation.FailedSeeds;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs as many seeds as asked for, `-Dweirlog.transactions.seeds=N`; one that fails is printed, and fails again with
@@ -16,7 +19,17 @@ class TransactionSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.transactions.seeds", 500);
 
     @Test
-    void promisesAreKept() {
+    void promisesAreKept() throws IOException {
+        run(LongStream.concat(LongStream.rangeClosed(1, 100), FailedSeeds.TRANSACTIONS.seeds()));
+    }
+
+    @Test
+    @Tag("long")
+    void promisesAreKeptWithAllSeeds() {
+        run(LongStream.rangeClosed(1, SEEDS));
+    }
+
+    private void run(LongStream seeds) {
         var only = Long.getLong("weirlog.transactions.seed");
         if (only != null) {
             System.out.println(new TransactionSim(only).run());
@@ -24,7 +37,7 @@ class TransactionSimTest {
         }
         var failures = new ConcurrentLinkedQueue<String>();
         Map<String, Integer> coverage = new TreeMap<>();
-        LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> {
+        seeds.parallel().forEach(seed -> {
             try {
                 var counts = new TransactionSim(seed).run();
                 synchronized (coverage) {
