@@ -66,17 +66,21 @@ final class BenchEndToEndCommand implements Callable<Integer> {
                         .build());
                 var live = new LiveLine(streams)) {
             awaitEnd(consumer);
-            var beganNanos = System.nanoTime() + load.warmUp().toNanos();
+            // The warm-up counts from the first record, because the writer's thread may start late.
+            var firstDueNanos = new CompletableFuture<Long>();
             var writing = CompletableFuture.supplyAsync(
                     () -> new BenchWriter(producer, interruption)
                             .write(
                                     OptionalInt.of(rate),
                                     load.warmUp().plus(load.duration()),
-                                    due -> ProducerRecord.of(topic.name(), values.stamped(due)),
+                                    due -> {
+                                        firstDueNanos.complete(due);
+                                        return ProducerRecord.of(topic.name(), values.stamped(due));
+                                    },
                                     (_, _) -> {},
                                     live),
                     task -> Thread.ofPlatform().daemon().name("bench-writer").start(task));
-            var arrivals = read(consumer, values, beganNanos, writing);
+            var arrivals = read(consumer, values, firstDueNanos, writing);
             var outcome = writing.join();
             live.clear();
             var measured = arrivals.latencies.total();
@@ -114,9 +118,13 @@ final class BenchEndToEndCommand implements Callable<Integer> {
 
     /// Until all that was acknowledged has come, or nothing comes any more.
     ///
-    /// @param beganNanos records that were due before only warm up
-    private static Arrivals read(
-            Consumer consumer, Values values, long beganNanos, CompletableFuture<BenchWriter.Outcome> writing) {
+    /// @param firstDueNanos complete before the first record of this run is sent
+    private Arrivals read(
+            Consumer consumer,
+            Values values,
+            CompletableFuture<Long> firstDueNanos,
+            CompletableFuture<BenchWriter.Outcome> writing) {
+        var warmUpNanos = load.warmUp().toNanos();
         var arrivals = new Arrivals();
         var lastNanos = System.nanoTime();
         while (true) {
@@ -127,7 +135,7 @@ final class BenchEndToEndCommand implements Callable<Integer> {
                 var due = value == null ? OptionalLong.empty() : values.dueNanos(value);
                 if (due.isPresent()) {
                     arrivals.records++;
-                    if (due.getAsLong() - beganNanos >= 0) {
+                    if (due.getAsLong() - firstDueNanos.join() >= warmUpNanos) {
                         arrivals.latencies.add(nowNanos - due.getAsLong());
                     }
                 }
