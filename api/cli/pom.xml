@@ -12,7 +12,8 @@
   <artifactId>weirlog-cli</artifactId>
   <name>Weirlog :: api :: cli</name>
 
-  <properties><weirlog.test.forks>3</weirlog.test.forks></properties>
+  <!-- These tests compute more than they wait, and each further process loads and compiles a whole node again. -->
+  <properties><weirlog.test.forks>2</weirlog.test.forks></properties>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId></dependency>

@@ -6,12 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.weirlog.cli.ProductClasses.subtypesOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.time.Clock;
@@ -27,10 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /// Holds the house together: who may know whom.
 class ArchitectureTest {
-    private static final JavaClasses WEIRLOG = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("-tests.jar"))
-            .importPackages("io.weirlog");
+    private static final JavaClasses WEIRLOG = ProductClasses.load();
 
     /// So that no rule below holds only because it looked at nothing.
     @Test
@@ -54,12 +50,29 @@ class ArchitectureTest {
     }
 
     @Test
+    void rulesSeeDependenciesOnClassesThatAreNotImported() {
+        var stored = noClasses()
+                .that()
+                .resideInAPackage("io.weirlog.metadata.codec..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.weirlog.storage..");
+        assertTrue(stored.evaluate(WEIRLOG).hasViolation(), "a generated message");
+        var subtype = noClasses()
+                .that()
+                .haveFullyQualifiedName(BenchEndToEndCommand.class.getName())
+                .should()
+                .dependOnClassesThat(subtypesOf(Random.class));
+        assertTrue(subtype.evaluate(WEIRLOG).hasViolation(), "ThreadLocalRandom is a Random");
+    }
+
+    @Test
     void dependenciesPointOneWay() {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("foundation")
                 .definedBy("io.weirlog.common..", "io.weirlog.record..", "io.weirlog.wire..", "io.weirlog.v1..")
-                .optionalLayer("storage")
+                .layer("storage")
                 .definedBy("io.weirlog.storage..", "io.weirlog.internal..")
                 .layer("log")
                 .definedBy("io.weirlog.log", "io.weirlog.log.storage", "io.weirlog.log.fault")
@@ -83,8 +96,6 @@ class ArchitectureTest {
                 .definedBy("io.weirlog.client..")
                 .layer("cli")
                 .definedBy("io.weirlog.cli..")
-                .whereLayer("storage")
-                .mayOnlyBeAccessedByLayers("log", "replication", "metadata", "metadata files", "server")
                 .whereLayer("log files")
                 .mayOnlyBeAccessedByLayers("cli")
                 .whereLayer("log")
@@ -103,6 +114,26 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("cli")
                 .whereLayer("cli")
                 .mayNotBeAccessedByAnyLayer()
+                .check(WEIRLOG);
+    }
+
+    /// A rule of layers would miss this: it protects only imported classes, and these messages are generated.
+    @Test
+    void onlyTheInsideOfANodeKnowsStoredAndInternalMessages() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.weirlog.storage..",
+                        "io.weirlog.internal..",
+                        "io.weirlog.log",
+                        "io.weirlog.log.storage",
+                        "io.weirlog.log.fault",
+                        "io.weirlog.replication..",
+                        "io.weirlog.metadata..",
+                        "io.weirlog.server..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.weirlog.storage..", "io.weirlog.internal..")
                 .check(WEIRLOG);
     }
 
@@ -156,8 +187,7 @@ class ArchitectureTest {
                         "org.slf4j..",
                         "io.grpc..")
                 .orShould()
-                .dependOnClassesThat()
-                .areAssignableTo(Clock.class)
+                .dependOnClassesThat(subtypesOf(Clock.class))
                 .orShould()
                 .callMethod(Instant.class, "now")
                 .orShould()
@@ -189,11 +219,9 @@ class ArchitectureTest {
                         "io.weirlog.v1..",
                         "io.weirlog.storage..")
                 .orShould()
-                .dependOnClassesThat()
-                .areAssignableTo(Random.class)
+                .dependOnClassesThat(subtypesOf(Random.class))
                 .orShould()
-                .dependOnClassesThat()
-                .areAssignableTo(Thread.class)
+                .dependOnClassesThat(subtypesOf(Thread.class))
                 .orShould()
                 .callMethod(UUID.class, "randomUUID")
                 .orShould()
@@ -269,8 +297,7 @@ class ArchitectureTest {
                 .and()
                 .haveNameNotMatching(".*(ThreadedExecution|ShardThread|Handover|Janitor|SyncGroup|ReplicationClock).*")
                 .should()
-                .dependOnClassesThat()
-                .areAssignableTo(Executors.class)
+                .dependOnClassesThat(subtypesOf(Executors.class))
                 .orShould()
                 .callMethod(Thread.class, "ofPlatform")
                 .orShould()

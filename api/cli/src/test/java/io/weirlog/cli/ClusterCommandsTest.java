@@ -131,7 +131,8 @@ class ClusterCommandsTest {
 
     @Test
     void theFeatureLevelRisesOnlyToWhatAllNodesSupport() {
-        assertTrue(done("cluster info").contains("it works at feature level 3"), done("cluster info"));
+        var text = done("cluster info");
+        assertTrue(text.contains("it works at feature level 3"), text);
         var info = json("cluster info -o json");
         assertEquals(3, info.get("feature_level").getAsInt());
         for (var role : List.of("brokers", "controllers")) {
@@ -244,7 +245,7 @@ class ClusterCommandsTest {
                 run("consume lines --from 3 --max-records 2").lines());
         assertEquals(
                 List.of(), run("consume lines --from latest --timeout 300ms").lines());
-        assertEquals(lines, run("consume lines --timeout 2s").lines());
+        assertEquals(lines, run("consume lines --timeout 200ms").lines());
         assertEquals(
                 List.of("0\t0\tone", "0\t1\t"),
                 run("consume lines --max-records 2 --print partition,offset,value")
@@ -343,7 +344,7 @@ class ClusterCommandsTest {
                 result.err()
                         .matches("weirlog: 1 record failed \\(1 (record|batch) too large\\), 0 acknowledged; .*\\R"),
                 result.err());
-        assertEquals(List.of("fits"), run("consume small --timeout 1s").lines());
+        assertEquals(List.of("fits"), run("consume small --timeout 200ms").lines());
     }
 
     @ParameterizedTest

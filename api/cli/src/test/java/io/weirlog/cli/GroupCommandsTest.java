@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -84,6 +85,7 @@ class GroupCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void offsetsAreSetByEveryKindOfPlace() {
         var planned = done("group seek places --topic orders --to 20 --dry-run");
         assertTrue(planned.lines().anyMatch(line -> line.matches("orders-0 +- +20")), planned);

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +153,7 @@ class GroupConsumerClusterTest {
     /// A connection that breaks without a word: what was not committed comes again, and nothing is lost. The consumer
     /// goes on as the same member, so nobody waits for the session of the broken stream.
     @Test
+    @Tag("long")
     void aBrokerThatIsGoneIsReplacedByAnother() throws Exception {
         var port = FreePorts.next();
         var proxy = new LossyProxy(loopback(port), loopback(nodes.node(1).clientPort()));

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ class LedElsewhereTest {
 
     /// The only replicas of some partitions are gone: what is printed is not all that there is.
     @Test
+    @Tag("long")
     void readingOnlyAPartOfATopicIsAFailure() {
         var address = cluster.node(1).clientAddress();
         try (var client = WeirlogClient.connect(address)) {

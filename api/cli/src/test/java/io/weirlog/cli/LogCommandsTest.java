@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -249,6 +250,7 @@ class LogCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void everyKindOfDamageIsNamedWithItsPlace() throws IOException {
         var log = FIRST + ".log";
         var second = secondBatch(log);

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,7 @@ class LostAnswersTest {
 
     /// The same without: otherwise the test above would show nothing.
     @Test
+    @Tag("long")
     void whoeverSendsAgainWithoutItDoublesRecords() throws Exception {
         var failures = write(ProducerOptions.builder().idempotent(false));
         assertTrue(!failures.isEmpty(), "no answer was lost");

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class QuickstartTest {
     }
 
     @Test
+    @Tag("long")
     void aGivenFolderIsKeptAndUsedAgain() throws IOException {
         var file = Files.writeString(folder.resolve("file"), "a\n\nb" + "c".repeat(2_000_000) + "\n\u00e9");
         var data = folder.resolve("data").toString();

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -158,6 +159,7 @@ class RecordEdgesTest {
 
     /// As by Ctrl-C in the middle of a long input.
     @Test
+    @Tag("long")
     void whoEndsItHearsHowFarItCame() throws Exception {
         var err = folder.resolve("interrupted");
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -1,10 +1,11 @@
 package io.weirlog.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,8 @@ class ResolvedNamesTest {
     void aNodeDoesNotRememberAddressesForLong(@TempDir Path folder) throws Exception {
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "--add-opens=java.base/sun.net=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
@@ -26,7 +29,13 @@ class ResolvedNamesTest {
         // Nothing interrupts the reading of what it says, but its end does.
         CompletableFuture.delayedExecutor(60, TimeUnit.SECONDS).execute(process::destroyForcibly);
         try (var output = process.inputReader(StandardCharsets.UTF_8)) {
-            assertTrue(output.lines().anyMatch(line -> line.startsWith("ready ")), "the node did not start");
+            var printed = new ArrayList<String>();
+            var line = output.readLine();
+            while (line != null && !line.startsWith("ready ")) {
+                printed.add(line);
+                line = output.readLine();
+            }
+            assertNotNull(line, () -> "the node did not start: " + printed);
             process.getOutputStream().close();
             assertEquals(
                     "5 s, refusals 0 s, gRPC 5 s",

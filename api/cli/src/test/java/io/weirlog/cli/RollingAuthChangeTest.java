@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ class RollingAuthChangeTest {
     private int written;
 
     @Test
+    @Tag("long")
     void noRequestFailsFromOffToOn(@TempDir Path folder) {
         try (var nodes = new TestCluster(folder, 3, 3).withFixedClientPorts().startAll();
                 var nobody = builder(nodes).build()) {

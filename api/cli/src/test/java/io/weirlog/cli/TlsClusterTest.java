@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -141,6 +142,7 @@ class TlsClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aClusterOverTlsKeepsWorkingWhileItsCertificatesAndItsAuthorityAreReplaced() throws Exception {
         var scene = TlsScene.in(folder.resolve("tls"));
         for (int id = 1; id <= NODES; id++) {

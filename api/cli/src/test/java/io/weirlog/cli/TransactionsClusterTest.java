@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +130,7 @@ class TransactionsClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokerStops() {
         try (var client = WeirlogClient.connect(nodes.node(1).clientAddress())) {
             goesOn(client, () -> nodes.stop(1));
@@ -136,6 +138,7 @@ class TransactionsClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aConnectionBreaksWithoutAWord() throws Exception {
         var port = FreePorts.next();
         var loopback = InetAddress.getLoopbackAddress();
