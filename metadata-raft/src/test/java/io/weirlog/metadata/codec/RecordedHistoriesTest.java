@@ -11,6 +11,8 @@ import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
+import io.weirlog.metadata.core.RequestId;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -20,14 +22,19 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Voters of different versions decide the same commands until a new feature level is finalized. So what the first
-/// version made of recorded commands at feature level 1 holds for every later one: the same events, the same
-/// answers, the same state.
+/// Voters of different versions decide the same commands until a new feature level is finalized. So what a release
+/// made of recorded commands at its feature level holds for every later version: the same events, the same answers,
+/// the same state.
 ///
 /// A file of histories, compressed, integers big-endian:
 ///
@@ -35,14 +42,20 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /// histories | for each: commands | for each: length, CommandRecord | SHA-256 of all that came of them
 /// ```
 class RecordedHistoriesTest {
-    private static final String RECORDED = "/histories/feature-level-1.gz";
     private static final int HISTORIES = 100;
     private static final int COMMANDS = 100;
 
-    @Test
-    void theFirstFeatureLevelIsDecidedAsEver() throws Exception {
+    /// All levels but this version's own.
+    static IntStream releasedLevels() {
+        return IntStream.range(FeatureRange.FIRST_LEVEL, FeatureRange.SUPPORTED.max());
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasedLevels")
+    void aReleasedFeatureLevelIsDecidedAsEver(int level) throws Exception {
+        var recorded = "/histories/feature-level-" + level + ".gz";
         try (var file = new DataInputStream(new GZIPInputStream(
-                Objects.requireNonNull(RecordedHistoriesTest.class.getResourceAsStream(RECORDED), RECORDED)))) {
+                Objects.requireNonNull(RecordedHistoriesTest.class.getResourceAsStream(recorded), recorded)))) {
             int histories = file.readInt();
             assertTrue(histories > 0);
             for (int history = 0; history < histories; history++) {
@@ -51,32 +64,46 @@ class RecordedHistoriesTest {
                 for (int i = 0; i < commands; i++) {
                     outcome.apply(CommandCodec.decode(ByteBuffer.wrap(file.readNBytes(file.readInt()))));
                 }
-                assertEquals(FeatureRange.FIRST_LEVEL, outcome.state.featureLevel());
+                assertEquals(level, outcome.state.featureLevel());
                 assertArrayEquals(
                         file.readNBytes(32), outcome.hash(), "history " + history + " is decided in another way");
             }
         }
     }
 
-    /// Writes such a file with what this version decides: `-Dweirlog.record=FILE`.
+    /// Writes such a file with what this version decides up to a level:
+    /// `-Dweirlog.record=FILE -Dweirlog.record.level=LEVEL`.
     @Test
     @EnabledIfSystemProperty(named = "weirlog.record", matches = ".+")
     void record() throws Exception {
+        int level = Integer.getInteger("weirlog.record.level", FeatureRange.SUPPORTED.max());
         try (var file = new DataOutputStream(
                 new GZIPOutputStream(Files.newOutputStream(Path.of(System.getProperty("weirlog.record")))))) {
             file.writeInt(HISTORIES);
-            for (int seed = 0; seed < HISTORIES; seed++) {
-                record(new RandomCommands(seed), file);
+            int written = 0;
+            for (int seed = 0; written < HISTORIES; seed++) {
+                // Every other history reaches the level on its way, with the state that the lower levels have left.
+                var history = history(new RandomCommands(seed), level, written % 2 == 0);
+                if (history.isPresent()) {
+                    file.write(history.get());
+                    written++;
+                }
             }
         }
     }
 
-    private static void record(RandomCommands commands, DataOutputStream file) throws IOException {
+    /// Returns the bytes of a history, or empty if it does not reach the level.
+    private static Optional<byte[]> history(RandomCommands commands, int level, boolean beginsAtLevel)
+            throws IOException {
+        var history = new ByteArrayOutputStream();
+        var file = new DataOutputStream(history);
         var outcome = new Outcome();
         file.writeInt(COMMANDS);
         for (int i = 0; i < COMMANDS; i++) {
-            var command = commands.next(outcome.state);
-            while (command instanceof FinalizeFeatureLevel(var _, int level) && level > FeatureRange.FIRST_LEVEL) {
+            var command = i == 0 && beginsAtLevel
+                    ? new FinalizeFeatureLevel(new RequestId(new UUID(-1, -1)), level)
+                    : commands.next(outcome.state);
+            while (command instanceof FinalizeFeatureLevel(var _, int wanted) && wanted > level) {
                 command = commands.next(outcome.state);
             }
             byte[] bytes = CommandCodec.encode(command);
@@ -85,6 +112,7 @@ class RecordedHistoriesTest {
             outcome.apply(command);
         }
         file.write(outcome.hash());
+        return outcome.state.featureLevel() == level ? Optional.of(history.toByteArray()) : Optional.empty();
     }
 
     /// Everything that a history of commands leads to.
