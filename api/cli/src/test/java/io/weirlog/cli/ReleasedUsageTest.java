@@ -12,16 +12,26 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Scripts and configurations written for the released version go on working: `released/usage.txt` is what [Usage]
-/// prints with its classes, `released/command-lines.txt` the commands of its documentation.
+/// Scripts and configurations written for a released version go on working: in `released/VERSION`, `usage.txt` is
+/// what [Usage] prints with its classes, and `command-lines.txt` has the commands of its documentation.
+@ParameterizedClass
+@ValueSource(strings = {"0.1.0", "0.2.0"})
 class ReleasedUsageTest {
-    /// Lines that are gone, and why nobody misses them.
+    /// Lines of 0.1.0 that are gone, and why nobody misses them.
     private static final Map<String, String> GONE = Map.of(
             "weirlog tls init --client: 1 values, repeatable, default [client]",
             "it is made as before, unless a folder has one already: then init used to fail",
             "weirlog probe --http-port: 1 values, default 7180",
             "the node's configuration may say another one; without it, the default is as before");
+
+    private final String version;
+
+    ReleasedUsageTest(String version) {
+        this.version = version;
+    }
 
     @Test
     void whatCouldBeWrittenMeansTheSame() {
@@ -39,9 +49,9 @@ class ReleasedUsageTest {
         }
     }
 
-    private static List<String> released(String name) {
-        try (var file =
-                Objects.requireNonNull(ReleasedUsageTest.class.getResourceAsStream("/released/" + name), name)) {
+    private List<String> released(String name) {
+        try (var file = Objects.requireNonNull(
+                ReleasedUsageTest.class.getResourceAsStream("/released/" + version + "/" + name), name)) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList();

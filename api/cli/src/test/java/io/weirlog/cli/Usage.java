@@ -42,6 +42,7 @@ final class Usage {
             "none",
             "optional",
             "required",
+            "observe",
             "text",
             "json",
             "group",
