@@ -10,45 +10,100 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The released version, which programs and data of today's users come from. It is built from the repository's
-/// history when a test first asks for it, and kept for later runs. Such tests say `@Needs(Tool.RELEASED_VERSION)`.
-public final class Released {
-    /// Version 0.1.0. The next release takes its place.
-    static final String COMMIT = "ea31cc417fc996dcd1271a1b05b0cd9d1f086dca";
+/// The released versions, oldest first, which programs and data of today's users come from. A release is built from the
+/// repository's history when a test first asks for its program, and kept for later runs. Such tests are long ones, and
+/// say `@Needs(Tool.RELEASED_VERSION)`.
+///
+/// The gate builds every commit that this file names.
+public enum Released {
+    V0_1_0("0.1.0", 1, "ea31cc417fc996dcd1271a1b05b0cd9d1f086dca"),
+    V0_2_0("0.2.0", 2, "75b2a80d09fa4b8a27bb8a427fca66be75dbca12");
+
+    /// The release that works in one cluster with this version.
+    public static final Released LATEST = V0_2_0;
 
     private static final long BUILD_SECONDS = TimeUnit.MINUTES.toSeconds(20);
 
-    private Released() {}
+    private final String version;
+    private final int featureLevel;
+    private final String commit;
 
-    /// The folder to run it from, as `WEIRLOG_HOME`: it is laid out as `deploy/target/weirlog`.
-    public static Path home() throws InterruptedException {
+    Released(String version, int featureLevel, String commit) {
+        this.version = version;
+        this.featureLevel = featureLevel;
+        this.commit = commit;
+    }
+
+    public String version() {
+        return version;
+    }
+
+    /// The highest level that it supports.
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    String commit() {
+        return commit;
+    }
+
+    /// The folder with the data and the answers that are kept of it.
+    public Path kept() {
+        return Repository.ROOT.resolve("deploy/src/test/resources/released").resolve(version);
+    }
+
+    /// Whether this run writes those anew: `-Dweirlog.released.data=anew`. Older releases keep theirs.
+    public boolean isKeptAnew() {
+        return this == LATEST && "anew".equals(System.getProperty("weirlog.released.data"));
+    }
+
+    /// Copies one of its folders from the history to the same path below `target`, and returns that. Builds nothing.
+    public Path extract(String path, Path target) throws InterruptedException {
+        var archive = target.resolve("files.tar");
+        for (var command : List.of(
+                List.of("git", "archive", "--output", archive.toString(), commit, "--", path),
+                List.of("tar", "-x", "-f", archive.toString(), "-C", target.toString()))) {
+            try (var run = Run.of(new ProcessBuilder(command).directory(Repository.ROOT.toFile()))) {
+                run.success();
+            }
+        }
+        return target.resolve(path);
+    }
+
+    /// The words before `./weirlog` that make it run this release. Its few starts in a test do not repay a training.
+    public List<String> prefix() throws InterruptedException {
+        return List.of("env", "WEIRLOG_HOME=" + home(), "WEIRLOG_TRAIN=off");
+    }
+
+    /// The folder to run it from, laid out as `deploy/target/weirlog`.
+    public Path home() throws InterruptedException {
         return files().resolve("deploy/target/weirlog");
     }
 
-    /// Its files as they were in the repository, without the tests.
-    public static synchronized Path files() throws InterruptedException {
-        var folder = Repository.ROOT.resolve("deploy/target/released-" + COMMIT.substring(0, 7));
+    /// Its files as they were in the repository, without the tests, after its build.
+    public Path files() throws InterruptedException {
+        var folder = Repository.ROOT.resolve("deploy/target/released-" + commit.substring(0, 7));
         if (!Files.exists(folder)) {
-            buildAlone(folder);
+            buildAlone(commit, folder);
         }
         return folder;
     }
 
-    /// Another run of the tests may want it at the same time.
-    private static void buildAlone(Path folder) throws InterruptedException {
-        var lock = folder.resolveSibling(folder.getFileName() + ".lock");
+    /// Another test, or another run of the tests, may want a release at the same time.
+    private static synchronized void buildAlone(String commit, Path folder) throws InterruptedException {
+        var lock = folder.resolveSibling("released.lock");
         try (var file = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 var _ = file.lock()) {
             if (!Files.exists(folder)) {
-                build(folder);
+                build(commit, folder);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static void build(Path folder) throws InterruptedException {
-        var command = new ArrayList<>(List.of("deploy/src/test/released/build", COMMIT, folder.toString()));
+    private static void build(String commit, Path folder) throws InterruptedException {
+        var command = new ArrayList<>(List.of("deploy/src/test/released/build", commit, folder.toString()));
         // Surefire says which one the build around it uses.
         var repository = System.getProperty("localRepository");
         if (repository != null) {
@@ -56,7 +111,7 @@ public final class Released {
         }
         try (var run = Run.of(new ProcessBuilder(command).directory(Repository.ROOT.toFile()))) {
             if (run.exitCode(BUILD_SECONDS) != 0) {
-                throw new IllegalStateException("the released version does not build:\n" + run.output());
+                throw new IllegalStateException("the release " + commit + " does not build:\n" + run.output());
             }
         }
     }

@@ -17,6 +17,7 @@ import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.history.Entry;
 import io.weirlog.deploy.history.HistoryChecker;
+import io.weirlog.metadata.FeatureRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster of the released version is upgraded as docs/operations.md says: node by node, each on its own data,
+/// A cluster of the latest release is upgraded as docs/operations.md says: node by node, each on its own data,
 /// back to the released version before the feature level is raised, and forward again. All the time clients write
 /// with acks=all, read, commit and make topics. Nothing that they ask for fails, and nothing is lost, repeated or
 /// out of order.
@@ -41,9 +42,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dweirlog.upgrade.back=10` goes back and forward ten times.
 @Needs(Tool.RELEASED_VERSION)
 @Timeout(3_600)
+@Tag("long")
 @Tag("side-by-side")
 @Order(1)
 class RollingUpgradeTest {
+    private static final Released RELEASE = Released.LATEST;
+    private static final int LEVEL = FeatureRange.SUPPORTED.max();
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 3;
     private static final int NODES = 3;
@@ -66,7 +70,7 @@ class RollingUpgradeTest {
 
     @Test
     void goesForwardBackAndForwardAgainUnderLoad() throws Exception {
-        var former = List.of("env", "WEIRLOG_HOME=" + Released.home());
+        var former = RELEASE.prefix();
         var net = ProcessHandle.current().pid() % 250;
         IntStream.rangeClosed(1, NODES).forEach(released::add);
         try (var servers = new ServerProcesses(
@@ -165,9 +169,9 @@ class RollingUpgradeTest {
         try (var info = Run.weirlog("cluster", "info", "-b", servers.address(1));
                 var upgrade = Run.weirlog("cluster", "upgrade", "--dry-run", "-b", servers.address(1))) {
             info.success();
-            assertTrue(info.output().contains(" 0.1.0"), info::output);
+            assertTrue(info.output().contains(" " + RELEASE.version()), info::output);
             upgrade.success();
-            assertTrue(upgrade.output().contains("Feature level 2 changes:"), upgrade::output);
+            assertTrue(upgrade.output().contains("Feature level " + LEVEL + " changes:\n- "), upgrade::output);
             for (int id = 2; id <= NODES; id++) {
                 assertTrue(upgrade.output().contains("Node " + id + " holds it up"), upgrade::output);
             }
@@ -177,7 +181,8 @@ class RollingUpgradeTest {
     private static void raise(ServerProcesses servers) throws InterruptedException {
         try (var upgrade = Run.weirlog("cluster", "upgrade", "--yes", "-b", servers.address(1))) {
             assertEquals(
-                    "raised the feature level from 1 to 3", upgrade.success().getLast());
+                    "raised the feature level from " + RELEASE.featureLevel() + " to " + LEVEL,
+                    upgrade.success().getLast());
         }
     }
 

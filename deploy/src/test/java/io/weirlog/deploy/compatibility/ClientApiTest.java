@@ -14,6 +14,7 @@ import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiParameter;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,44 +22,81 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Programs that were written for the released Java client compile against this one, and run with it as they are.
+/// Programs that were written for the latest release's Java client or `weirlog-testing` compile against today's, and
+/// run
+/// with it as they are. That release passed the same test against the one before.
 @Needs(Tool.RELEASED_VERSION)
+@Tag("long")
 @Tag("side-by-side")
 class ClientApiTest {
     /// What a program may notice, and why it is so all the same.
     private static final Map<String, String> DELIBERATE = Map.of();
+
+    @TempDir
+    private Path folder;
 
     @Test
     void nothingIsGoneOrWantsMore() throws Exception {
         var options = new JarArchiveComparatorOptions();
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
         var differences = new JarArchiveComparator(options)
-                .compare(archives(Released.home()), archives(Repository.ROOT.resolve("deploy/target/weirlog")));
+                .compare(archives(Released.LATEST.files(), "released"), archives(Repository.ROOT, "today"));
+        var compared = differences.stream()
+                .filter(type -> type.getOldClass().isPresent() && isForPrograms(type))
+                .map(JApiClass::getFullyQualifiedName)
+                .toList();
         assertTrue(
-                differences.stream().anyMatch(type -> type.getOldClass().isPresent() && isForPrograms(type)),
+                compared.containsAll(List.of("io.weirlog.client.WeirlogClient", "io.weirlog.junit.WeirlogExtension")),
                 "there is something to compare");
         var found = new TreeSet<String>();
         differences.stream().filter(ClientApiTest::isForPrograms).forEach(type -> found.addAll(broken(type)));
         assertEquals(new TreeSet<>(DELIBERATE.keySet()), found);
     }
 
-    private static List<JApiCmpArchive> archives(Path home) throws IOException {
-        try (var files = Files.list(home.resolve("lib"))) {
-            return files.filter(file -> file.getFileName().toString().matches("weirlog-(client|proto)\\b.*"))
+    /// @param root of a version's files, after its build
+    private List<JApiCmpArchive> archives(Path root, String name) throws IOException {
+        try (var files = Files.list(root.resolve("deploy/target/weirlog/lib"))) {
+            var jars = files.toList();
+            var libraries =
+                    jars.stream().filter(file -> file.getFileName().toString().matches("weirlog-(client|proto)\\b.*"));
+            return Stream.concat(libraries, Stream.of(testingJar(root, jars, name)))
                     .map(file -> new JApiCmpArchive(file.toFile(), "0"))
                     .toList();
         }
     }
 
+    /// Compiles `weirlog-testing`, which the program's build leaves out. JUnit comes from this test's class path.
+    private Path testingJar(Path root, List<Path> jars, String name) throws IOException {
+        var classes = folder.resolve(name).toString();
+        var classPath = Stream.concat(
+                        jars.stream().map(Path::toString), Stream.of(System.getProperty("java.class.path")))
+                .collect(Collectors.joining(File.pathSeparator));
+        var arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-d", classes, "-cp", classPath));
+        try (var files = Files.walk(root.resolve("api/testing/src/main/java"))) {
+            files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
+        }
+        run("javac", arguments);
+        var jar = folder.resolve(name + ".jar");
+        run("jar", List.of("--create", "--file", jar.toString(), "-C", classes, "."));
+        return jar;
+    }
+
+    private static void run(String tool, List<String> arguments) {
+        var program = ToolProvider.findFirst(tool).orElseThrow();
+        assertEquals(0, program.run(System.out, System.err, arguments.toArray(String[]::new)), tool);
+    }
+
     /// Whether programs use it. The rest of the contract's module is for nodes, and nobody but protobuf implements
     /// the interfaces that it generates.
     private static boolean isForPrograms(JApiClass type) {
-        return type.getFullyQualifiedName().matches("io\\.weirlog\\.(client|common|record|tls|v1)\\..*")
+        return type.getFullyQualifiedName().matches("io\\.weirlog\\.(client|common|junit|record|tls|v1)\\..*")
                 && !type.getFullyQualifiedName().endsWith("OrBuilder");
     }
 

@@ -13,16 +13,22 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Stubs made from the released contract say what this one understands, and the same holds of what nodes tell each
+/// Stubs made from a released contract say what this one understands, and the same holds of what nodes tell each
 /// other and store.
 @Needs({Tool.BUF, Tool.RELEASED_VERSION})
 class ContractTest {
     private static final Path CONTRACT = Repository.ROOT.resolve("proto");
 
-    @Test
-    void nothingIsGoneOrMeansSomethingElse() throws Exception {
-        assertEquals(List.of(), breaking(CONTRACT).success());
+    @TempDir
+    private Path history;
+
+    @ParameterizedTest
+    @EnumSource
+    void nothingIsGoneOrMeansSomethingElse(Released release) throws Exception {
+        assertEquals(List.of(), breaking(CONTRACT, release).success());
     }
 
     /// Otherwise a tool that compares nothing would pass.
@@ -38,17 +44,17 @@ class ContractTest {
                         copy, Files.readString(file).replace("string client_id = 4;", "string client_id = 400;"));
             }
         }
-        var run = breaking(folder);
+        var run = breaking(folder, Released.LATEST);
         assertTrue(run.exitCode() != 0 && run.output().contains("client_id"), run.output());
     }
 
-    private static Run breaking(Path contract) throws InterruptedException {
+    private Run breaking(Path contract, Released release) throws InterruptedException {
         var buf = CONTRACT.resolve("node_modules/.bin/buf").toString();
         return Run.of(new ProcessBuilder(
                         buf,
                         "breaking",
                         "--against",
-                        Released.files().resolve("proto").toString())
+                        release.extract("proto", history).toString())
                 .directory(contract.toFile()));
     }
 }

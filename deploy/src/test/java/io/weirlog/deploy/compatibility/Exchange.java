@@ -38,7 +38,17 @@ record Exchange(String request, String answer) {
             "timestamp",
             "topic_id",
             "append_time",
-            "version");
+            "version",
+            "expires_at",
+            "id",
+            "token",
+            "since",
+            "producer_id",
+            // Sentences for people.
+            "summary",
+            "what",
+            "cause",
+            "remedy");
 
     private static final JsonElement ANY = new JsonPrimitive("*");
 

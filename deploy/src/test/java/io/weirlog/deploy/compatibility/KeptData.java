@@ -1,7 +1,8 @@
 package io.weirlog.deploy.compatibility;
 
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
+import static io.weirlog.testing.Await.await;
+
+import com.google.protobuf.ByteString;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.GroupOptions;
@@ -24,15 +25,20 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /// A bit of everything that a cluster stores, and what a client sees of it.
 final class KeptData {
     static final String GROUP = "readers";
+
+    static final String ORDERS = "orders";
+
+    /// A poll without records waits this long before the test sees that the reader has caught up.
+    static final Duration POLL = Duration.ofMillis(20);
 
     /// Has `durability=page-cache`.
     static final String UNSYNCED = "fast";
@@ -40,7 +46,6 @@ final class KeptData {
     /// Keeps the latest record of each key; the others may be gone at any time.
     private static final String COMPACTED = "latest";
 
-    private static final String ORDERS = "orders";
     private static final String NUMBERED = "numbered";
     private static final int PARTITIONS = 3;
     private static final int ORDERS_PER_PARTITION = 100;
@@ -52,7 +57,8 @@ final class KeptData {
 
     private KeptData() {}
 
-    static void write(WeirlogClient client, String address, int replicas) {
+    static void write(AdminSession session, int replicas) {
+        var client = session.client();
         create(client, ORDERS, PARTITIONS, replicas, Map.of());
         create(client, "packed", Compression.values().length, replicas, Map.of());
         create(
@@ -85,7 +91,7 @@ final class KeptData {
         }
         client.admin().deleteRecords(Map.of(new PartitionRef(ORDERS, 1), (long) DELETED));
         commit(client);
-        appendNumbered(address);
+        appendNumbered(session);
     }
 
     /// Records that are acknowledged by those who are there.
@@ -130,29 +136,21 @@ final class KeptData {
     }
 
     /// The same records under the same numbers each time: only the first append writes them.
-    static Appended appendNumbered(String address) {
-        var channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
-                .build();
-        try {
-            var records = RecordList.newBuilder();
-            for (int i = 0; i < 3; i++) {
-                records.addRecords(
-                        Record.newBuilder().setValue(com.google.protobuf.ByteString.copyFromUtf8("reading " + i)));
-            }
-            var request = AppendRequest.newBuilder()
-                    .setTopic(NUMBERED)
-                    .setPartition(0)
-                    .setAcks(Acks.ACKS_ALL)
-                    .setProducer(ProducerSequence.newBuilder().setClientId("meter-1"))
-                    .setRecords(records);
-            return ProducerServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(60, TimeUnit.SECONDS)
-                    .append(request.build())
-                    .getResults(0)
-                    .getAppended();
-        } finally {
-            channel.shutdownNow();
+    static Appended appendNumbered(AdminSession session) {
+        var records = RecordList.newBuilder();
+        for (int i = 0; i < 3; i++) {
+            records.addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8("reading " + i)));
         }
+        var request = AppendRequest.newBuilder()
+                .setTopic(NUMBERED)
+                .setPartition(0)
+                .setAcks(Acks.ACKS_ALL)
+                .setProducer(ProducerSequence.newBuilder().setClientId("meter-1"))
+                .setRecords(records);
+        return session.call(
+                        channel -> ProducerServiceGrpc.newBlockingStub(channel).append(request.build()))
+                .getResults(0)
+                .getAppended();
     }
 
     /// A line for each thing that a client can read. It is the same as long as nothing is written.
@@ -164,9 +162,7 @@ final class KeptData {
                     .filter(config -> config.overridden())
                     .forEach(config -> lines.add(topic + " has " + config.key() + "=" + config.value()));
             var options = ConsumerOptions.builder().topic(topic).start(StartAt.earliest());
-            try (var consumer = client.consumer(options.build())) {
-                lines.addAll(records(consumer, topic.equals(COMPACTED)));
-            }
+            lines.addAll(records(client, options.build(), topic.equals(COMPACTED)));
             for (var end : List.of(StartAt.earliest(), StartAt.latest())) {
                 client.admin().listOffsets(topic, end).stream()
                         .filter(offset -> !topic.equals(COMPACTED) || end.equals(StartAt.latest()))
@@ -178,19 +174,27 @@ final class KeptData {
         return lines;
     }
 
-    private static List<String> records(io.weirlog.client.Consumer consumer, boolean latestOnly) {
-        var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    /// A line for each record, or for the latest one of each key.
+    static List<String> records(WeirlogClient client, ConsumerOptions options, boolean latestOnly) {
         var found = new TreeMap<String, String>();
-        while (!consumer.caughtUp()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("reading does not come to the end; so far " + found);
-            }
-            for (var record : consumer.poll(Duration.ofSeconds(1))) {
-                var place = String.format("%s@%04d", record.partitionRef(), record.offset());
-                found.put(latestOnly ? record.keyText().orElseThrow() : place, place + " " + content(record));
-            }
+        for (var record : readToEnd(client, options)) {
+            var place = String.format("%s@%04d", record.partitionRef(), record.offset());
+            found.put(latestOnly ? record.keyText().orElseThrow() : place, place + " " + content(record));
         }
         return List.copyOf(found.values());
+    }
+
+    /// Returns the records in the order of partitions and offsets.
+    static List<ConsumerRecord> readToEnd(WeirlogClient client, ConsumerOptions options) {
+        var records = new ArrayList<ConsumerRecord>();
+        try (var consumer = client.consumer(options)) {
+            await(() -> "reading comes to the end; so far " + records, () -> {
+                records.addAll(consumer.poll(POLL));
+                return consumer.caughtUp();
+            });
+        }
+        records.sort(Comparator.comparing(ConsumerRecord::partitionRef).thenComparingLong(ConsumerRecord::offset));
+        return records;
     }
 
     private static String content(ConsumerRecord record) {

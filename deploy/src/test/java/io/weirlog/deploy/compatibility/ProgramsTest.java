@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
@@ -35,19 +36,18 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Programs that users of the released version have do the same with a node of this one.
+/// Programs that users of the latest release have do the same with a node of this one.
 ///
-/// `-Dweirlog.released.data=anew` notes anew what they are answered, by a node of the released version.
+/// `-Dweirlog.released.data=anew` notes anew what they are answered, by a node of that release.
 @Timeout(300)
+@Tag("long")
 @Tag("side-by-side")
 @Needs(Tool.RELEASED_VERSION)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProgramsTest {
-    private static final boolean ANEW = "anew".equals(System.getProperty("weirlog.released.data"));
     private static final Path NODE_MODULES = Repository.ROOT.resolve("api/examples/node/node_modules");
-    private static final Path ANSWERS = Repository.ROOT.resolve("deploy/src/test/resources/released");
-    private static final Path SOURCE = Repository.ROOT.resolve("deploy/src/test/released/Program.java");
+    private static final Path SOURCES = Repository.ROOT.resolve("deploy/src/test/released");
 
     private final int httpPort = FreePorts.next();
 
@@ -55,14 +55,19 @@ class ProgramsTest {
     private Run node;
     private String address;
 
+    Released release() {
+        return Released.LATEST;
+    }
+
     @BeforeAll
     void start(@TempDir Path empty) throws InterruptedException {
         folder = empty;
+        release().files(); // A build takes none of a test's time.
         var dataDir = folder.resolve("data").toString();
         var builder = Run.weirlogBuilder("dev", "--data-dir", dataDir, "--port", "0");
         builder.environment().put("WEIRLOG_HTTP_PORT", Integer.toString(httpPort));
-        if (ANEW) {
-            builder.environment().put("WEIRLOG_HOME", Released.home().toString());
+        if (release().isKeptAnew()) {
+            builder.command().addAll(0, release().prefix());
         }
         node = Run.of(builder);
         address = node.line(line -> line.startsWith("ready ")).substring("ready ".length());
@@ -109,8 +114,8 @@ class ProgramsTest {
             var parts = request.split(" < ", 2);
             var builder = Run.weirlogBuilder((parts[0] + " -o json").split(" "));
             builder.environment().put("WEIRLOG_BOOTSTRAP_SERVER", address);
-            if (ANEW) {
-                builder.environment().put("WEIRLOG_HOME", Released.home().toString());
+            if (release().isKeptAnew()) {
+                builder.command().addAll(0, release().prefix());
             }
             try (var run = Run.of(builder).input(parts.length < 2 ? "" : parts[1] + "\n")) {
                 var code = run.exitCode();
@@ -124,18 +129,18 @@ class ProgramsTest {
         Exchange answered(String request) throws IOException, InterruptedException;
     }
 
-    private static void play(String name, Player player) throws IOException, InterruptedException {
-        var file = ANSWERS.resolve(name);
+    private void play(String name, Player player) throws IOException, InterruptedException {
+        var file = release().kept().resolve(name);
         var now = new ArrayList<Exchange>();
         var broken = new ArrayList<String>();
         for (var exchange : Exchange.read(file)) {
             var again = player.answered(exchange.request());
             now.add(again);
-            if (!ANEW && !exchange.isKeptBy(again)) {
+            if (!release().isKeptAnew() && !exchange.isKeptBy(again)) {
                 broken.add(exchange + "\n is now " + again.answer());
             }
         }
-        if (ANEW) {
+        if (release().isKeptAnew()) {
             Exchange.write(file, now);
         }
         assertTrue(now.size() > 5 && broken.isEmpty(), () -> String.join("\n", broken));
@@ -155,7 +160,7 @@ class ProgramsTest {
     }
 
     private void example(String language, String client, String write, String read, String tour) throws Exception {
-        var home = Released.files().resolve("api/examples").resolve(language);
+        var home = release().files().resolve("api/examples").resolve(language);
         create(language);
         var place = " " + address + " " + language;
         try (var writing = Run.shell("printf 'first\nsecond ü\n' | " + client + " " + write + place, home)) {
@@ -170,22 +175,30 @@ class ProgramsTest {
         }
     }
 
-    /// With the library that it was compiled against, and with today's in its place.
+    /// The programs of this release and of those before it.
     @Test
     void java() throws Exception {
-        var classes = folder.resolve("classes").toString();
+        for (var writtenFor : EnumSet.range(Released.V0_1_0, release())) {
+            javaProgram(writtenFor);
+        }
+    }
+
+    /// Runs it with the library that it was compiled against, and with today's in its place.
+    private void javaProgram(Released writtenFor) throws Exception {
+        var classes = folder.resolve("classes-" + writtenFor.version()).toString();
+        var source = SOURCES.resolve(writtenFor.version()).resolve("Program.java");
         var compiler = ToolProvider.getSystemJavaCompiler();
-        var library = jars(Released.home());
+        var library = jars(release().home());
         assertEquals(
                 0,
-                compiler.run(null, null, null, "--release", "17", "-d", classes, "-cp", library, SOURCE.toString()),
+                compiler.run(null, null, null, "--release", "17", "-d", classes, "-cp", library, source.toString()),
                 "the program compiles");
-        var answers = ANSWERS.resolve("program.txt");
+        var answers = writtenFor.kept().resolve("program.txt");
         for (var lib : List.of(library, jars(Repository.ROOT.resolve("deploy/target/weirlog")))) {
             var java = Path.of(System.getProperty("java.home"), "bin/java").toString();
             var command = List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classes + ":" + lib, "Program", address);
             var said = withoutWarnings(Run.of(new ProcessBuilder(command)).success());
-            if (ANEW && lib.equals(library)) {
+            if (writtenFor.isKeptAnew() && lib.equals(library)) {
                 Files.write(answers, said);
             }
             assertEquals(Files.readAllLines(answers), said, lib);
@@ -198,10 +211,11 @@ class ProgramsTest {
         }
     }
 
-    /// Those of the JVM, which the launcher keeps away by options.
+    /// Those of the JVM, which the launcher keeps away by options, and those that the client logs.
     private static List<String> withoutWarnings(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("WARNING: "))
+                .filter(line -> !line.matches("\\S+Z WARN .*"))
                 .toList();
     }
 
@@ -234,7 +248,7 @@ class ProgramsTest {
 
     private ProcessBuilder released(String... arguments) throws InterruptedException {
         var builder = Run.weirlogBuilder(arguments);
-        builder.environment().put("WEIRLOG_HOME", Released.home().toString());
+        builder.command().addAll(0, release().prefix());
         builder.environment().put("WEIRLOG_BOOTSTRAP_SERVER", address);
         return builder;
     }

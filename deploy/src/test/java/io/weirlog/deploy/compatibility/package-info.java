@@ -1,4 +1,4 @@
-/// Programs and data of the released version go on working.
+/// Programs and data of the released versions go on working.
 @NullMarked
 package io.weirlog.deploy.compatibility;
 
