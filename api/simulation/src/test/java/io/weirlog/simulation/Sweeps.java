@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,9 @@ final class Sweeps {
     private static final int SEEDS_WITH_BOTH =
             Integer.getInteger("weirlog.sim.both", Integer.getInteger("weirlog.sim.seeds", 200));
     private static final long FIRST = Long.getLong("weirlog.sim.first", 1);
+    /// No seed starts after this time, in seconds since 1970, so that a slow machine runs fewer.
+    private static final long UNTIL_SECONDS = Long.getLong("weirlog.sim.until", Long.MAX_VALUE);
+
     private static final int QUICK_SEEDS = 50;
     private static final int QUICK_SEEDS_WITH_BOTH = 10;
     private static final int TRACES_MAX = 10;
@@ -66,7 +70,7 @@ final class Sweeps {
         var outcomes = sweep(seeds);
         System.out.printf(
                 "%d seeds with transactions and groups: %d transactions committed, %d aborted%n",
-                seeds.length,
+                outcomes.size(),
                 times("transaction ended: COMMIT", outcomes),
                 times("transaction ended: ABORT", outcomes));
     }
@@ -87,7 +91,14 @@ final class Sweeps {
     /// Fails if a seed does.
     private static List<Outcome> sweep(long[] seeds) throws IOException {
         var started = System.nanoTime();
-        var outcomes = LongStream.of(seeds).parallel().mapToObj(Sweeps::outcome).toList();
+        var outcomes = LongStream.of(seeds)
+                .parallel()
+                .filter(_ -> Instant.now().getEpochSecond() < UNTIL_SECONDS)
+                .mapToObj(Sweeps::outcome)
+                .toList();
+        if (outcomes.size() < seeds.length) {
+            System.out.printf("the time was over after %d of %d seeds%n", outcomes.size(), seeds.length);
+        }
         report(outcomes, (System.nanoTime() - started) / 1e9);
         var failures = outcomes.stream()
                 .flatMap(outcome -> outcome instanceof Outcome.Failed failed ? Stream.of(failed) : Stream.empty())
