@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ class CaughtUpReadinessTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void aBrokerIsReadyOnceItsReplicasAreInSyncAgain() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.HTTP_PORT, "0");
                 var client = HttpClient.newHttpClient()) {

@@ -11,6 +11,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ChangingGaugeTest {
@@ -36,6 +37,7 @@ class ChangingGaugeTest {
     /// A scrape of ten thousand partitions is to take a tenth of a second. This one is given ten times as long, for
     /// machines that do other things too.
     @Test
+    @Tag("long")
     void tenThousandAreShownQuickly() {
         var bestNanos = Long.MAX_VALUE;
         for (var scrape = 0; scrape < SCRAPES; scrape++) {

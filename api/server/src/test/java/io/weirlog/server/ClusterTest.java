@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
@@ -31,13 +32,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Several nodes are one cluster: any of them answers for all.
 @Timeout(120)
 class ClusterTest {
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster();
+
     @TempDir
     private Path folder;
 
@@ -63,6 +69,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aStoppedNodeComesBackWithWhatItHad() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);
@@ -97,6 +104,7 @@ class ClusterTest {
 
     /// A node that is no voter follows the metadata and proposes through those who are.
     @Test
+    @Tag("long")
     void aBrokerNeedNotVote() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)) {
             cluster.start(1, 2);
@@ -129,6 +137,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aSecondProcessOfALivingBrokerIsRefused() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)) {
             cluster.start(1, 2);
@@ -156,11 +165,10 @@ class ClusterTest {
 
     @Test
     void severalReplicasAreWrittenTo() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 3)) {
-            cluster.start(1, 2, 3);
-            create(cluster.node(1), "copied", 3, 3);
-            writeToAll(cluster, describe(cluster.node(1), "copied"), "one");
-        }
+        var cluster = SHARED.get();
+        var copied = SHARED.name("copied");
+        create(cluster.node(1), copied, 3, 3);
+        writeToAll(cluster, describe(cluster.node(1), copied), "one");
     }
 
     @Test
@@ -181,25 +189,25 @@ class ClusterTest {
 
     @Test
     void newPartitionsCanBeWrittenToAtOnce() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 3)) {
-            cluster.start(1, 2, 3);
-            create(cluster.node(1), "growing", 1, 3);
-            for (int count = 4; count <= 16; count += 4) {
-                var grown = cluster.node(1 + count % 3)
-                        .admin()
-                        .createPartitions(CreatePartitionsRequest.newBuilder()
-                                .setName("growing")
-                                .setPartitions(count)
-                                .build())
-                        .getTopic();
-                assertEquals(count, grown.getPartitionsCount());
-                writeToAll(cluster, grown, "one");
-            }
+        var cluster = SHARED.get();
+        var growing = SHARED.name("growing");
+        create(cluster.node(1), growing, 1, 3);
+        for (int count = 4; count <= 16; count += 4) {
+            var grown = cluster.node(1 + count % 3)
+                    .admin()
+                    .createPartitions(CreatePartitionsRequest.newBuilder()
+                            .setName(growing)
+                            .setPartitions(count)
+                            .build())
+                    .getTopic();
+            assertEquals(count, grown.getPartitionsCount());
+            writeToAll(cluster, grown, "one");
         }
     }
 
     /// It is not in the log any more, and goes on as a mere broker: it follows those who are left.
     @Test
+    @Tag("long")
     void aRemovedControllerFollowsTheOthers() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -35,42 +36,62 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Offsets that no log has yet, committed through every broker: one of them coordinates the group, and each of them
 /// leads one partition and has nothing of the others.
 @Timeout(120)
 class CommitBeyondEndTest {
-    private static final String TOPIC = "parcels";
     private static final int BROKERS = 3;
     private static final long END = 2;
 
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster();
+
     private TestCluster cluster;
+    private String parcels;
 
     @BeforeEach
-    void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, BROKERS, BROKERS).with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false");
-        cluster.start(1, 2, 3);
-        var topic = CreateTopicRequest.newBuilder().setName(TOPIC);
+    void start(TestInfo test) {
+        cluster = SHARED.get();
+        parcels = SHARED.name(test.getTestMethod().orElseThrow().getName());
+        fillTopic();
+    }
+
+    /// A test that stops a node calls this first.
+    private void useOwnCluster(Path folder) {
+        cluster = new TestCluster(folder, BROKERS, BROKERS)
+                .with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false")
+                .startAll();
+        fillTopic();
+    }
+
+    private void fillTopic() {
+        var topic = CreateTopicRequest.newBuilder().setName(parcels);
         for (var id = 1; id <= BROKERS; id++) {
             topic.addReplicas(Replicas.newBuilder().addBrokerIds(id));
         }
         cluster.node(1).admin().createTopic(topic.build());
         for (var partition = 0; partition < BROKERS; partition++) {
-            cluster.node(1).append(TOPIC, partition, "a", "b");
+            cluster.node(1).append(parcels, partition, "a", "b");
         }
     }
 
     @AfterEach
     void stop() {
-        cluster.close();
+        if (!cluster.equals(SHARED.get())) {
+            cluster.close();
+        }
     }
 
-    private static OffsetCommit offset(int partition, long next) {
+    private OffsetCommit offset(int partition, long next) {
         return OffsetCommit.newBuilder()
-                .setTopic(TOPIC)
+                .setTopic(parcels)
                 .setPartition(partition)
                 .setNextOffset(next)
                 .build();
@@ -97,18 +118,20 @@ class CommitBeyondEndTest {
                 .collect(Collectors.toMap(CommittedOffset::getPartition, CommittedOffset::getNextOffset)));
     }
 
-    private static void assertBeyond(Problem problem, int partition, long offset, long end) {
+    private void assertBeyond(Problem problem, int partition, long offset, long end) {
         assertEquals(Status.Code.OUT_OF_RANGE.value(), problem.getCode(), problem::toString);
         assertEquals(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, problem.getReason());
         for (var part : new String[] {
-            "offset " + offset + " ", "partition " + partition + " of topic '" + TOPIC + "'", "its log, " + end + ":"
+            "offset " + offset + " ", "partition " + partition + " of topic '" + parcels + "'", "its log, " + end + ":"
         }) {
             assertTrue(problem.getMessage().contains(part), problem::getMessage);
         }
     }
 
     @Test
-    void theServiceRefusesThemWhomeverItsClientsAsk() {
+    @Tag("long")
+    void theServiceRefusesThemWhomeverItsClientsAsk(@TempDir Path folder) {
+        useOwnCluster(folder);
         for (var broker = 1; broker <= BROKERS; broker++) {
             var group = "readers-" + broker;
             for (var partition = 0; partition < BROKERS; partition++) {
@@ -120,7 +143,7 @@ class CommitBeyondEndTest {
             assertEquals(Map.of(0, END, 1, END, 2, END), committed(group));
         }
         // As soon as there is another record, it may be committed.
-        cluster.node(1).append(TOPIC, 2, "c");
+        cluster.node(1).append(parcels, 2, "c");
         for (var broker = 1; broker <= BROKERS; broker++) {
             assertFalse(commit(broker, "late", offset(2, END + 1)).getResults(0).hasProblem());
             assertBeyond(
@@ -135,7 +158,7 @@ class CommitBeyondEndTest {
     @Test
     void streamsAreToldOfThem() throws Exception {
         for (var broker = 1; broker <= BROKERS; broker++) {
-            var group = "shippers-" + broker;
+            var group = SHARED.name("shippers-" + broker);
             var responses = new StreamProbe<ConsumeResponse>();
             var requests =
                     ConsumerServiceGrpc.newStub(cluster.node(broker).channel).consume(responses);
@@ -143,7 +166,7 @@ class CommitBeyondEndTest {
                     .setInitial(ConsumeInitial.newBuilder()
                             .setGroup(GroupSubscription.newBuilder()
                                     .setGroupId(group)
-                                    .addTopics(TOPIC))
+                                    .addTopics(parcels))
                             .setCredit(Credit.newBuilder().setRecords(1_000).setBytes(1 << 20)))
                     .build());
             var assignments = readAll(responses);
@@ -182,8 +205,8 @@ class CommitBeyondEndTest {
             requests.onNext(ConsumeRequest.newBuilder()
                     .setInitial(ConsumeInitial.newBuilder()
                             .setGroup(GroupSubscription.newBuilder()
-                                    .setGroupId("seekers-" + broker)
-                                    .addTopics(TOPIC))
+                                    .setGroupId(SHARED.name("seekers-" + broker))
+                                    .addTopics(parcels))
                             .setCredit(Credit.newBuilder().setRecords(1_000).setBytes(1 << 20)))
                     .build());
             var assignments = readAll(responses);
@@ -206,7 +229,7 @@ class CommitBeyondEndTest {
                 var committed = responses.next(ConsumeResponse::hasCommitted).getCommitted();
                 assertBeyond(committed.getProblem(), partition, END + 50, END);
                 assertBeyond(
-                        commit(broker, "others", offset(partition, END + 50))
+                        commit(broker, SHARED.name("others"), offset(partition, END + 50))
                                 .getResults(0)
                                 .getProblem(),
                         partition,

@@ -15,8 +15,11 @@ import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.v1.Unassign;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// A Consume stream goes on while partitions, leaders and topics come and go.
 class ConsumeRelayChangesTest extends StreamRelay {
@@ -62,7 +65,9 @@ class ConsumeRelayChangesTest extends StreamRelay {
     }
 
     @Test
-    void aLeaderThatStopsCostsAReaderNoMoreThanAPause() throws InterruptedException {
+    @Tag("long")
+    void aLeaderThatStopsCostsAReaderNoMoreThanAPause(@TempDir Path folder) throws InterruptedException {
+        useOwnCluster(folder);
         var stream = new Consuming(1).begin(whole());
         write(2, "a", 20);
         stream.read(2, 20);
@@ -81,20 +86,21 @@ class ConsumeRelayChangesTest extends StreamRelay {
 
     @Test
     void aTopicThatIsDeletedIsToldAndTheOthersGoOn() throws InterruptedException {
-        create("other");
+        var other = SHARED.name("other");
+        create(other);
         var stream = new Consuming(1)
                 .begin(ConsumeInitial.newBuilder()
                         .setPartitions(ExplicitPartitions.newBuilder()
                                 .addPartitions(partition(1))
                                 .addPartitions(ExplicitPartition.newBuilder()
-                                        .setTopic("other")
+                                        .setTopic(other)
                                         .setPartition(1)))
                         .setCredit(PLENTY));
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
         cluster.node(1)
                 .admin()
-                .deleteTopic(DeleteTopicRequest.newBuilder().setName("other").build());
+                .deleteTopic(DeleteTopicRequest.newBuilder().setName(other).build());
         var problem = stream.responses.next(ConsumeResponse::hasProblem).getProblem();
         assertEquals(
                 ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, problem.getProblem().getReason(), problem::toString);

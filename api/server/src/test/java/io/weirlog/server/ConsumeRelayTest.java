@@ -120,7 +120,7 @@ class ConsumeRelayTest extends StreamRelay {
     @Test
     void timesAreLookedUpAtTheLeader() throws InterruptedException {
         for (int i = 1; i <= 3; i++) {
-            var append = AppendRequest.newBuilder().setTopic(TOPIC).setPartition(1);
+            var append = AppendRequest.newBuilder().setTopic(orders).setPartition(1);
             append.getRecordsBuilder()
                     .addRecordsBuilder()
                     .setValue(ByteString.copyFromUtf8("t" + i))

@@ -15,84 +15,89 @@ import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// New topics get the defaults of the node, and a config that is deleted gets them again.
 @Timeout(60)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeletedConfigTest {
     private static final String OF_THE_NODE = "max.message.bytes";
     private static final String BUILT_IN = "retention.ms";
     private static final String MIN_IN_SYNC = "min.insync.replicas";
 
-    private static NodeSetup setup(Path folder) {
-        return NodeSetup.in(folder)
+    private TestNode node;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        node = NodeSetup.in(folder)
                 .withVariable("WEIRLOG_TOPIC_DEFAULTS_MAX_MESSAGE_BYTES", "500000")
-                .withVariable("WEIRLOG_TOPIC_DEFAULTS_MIN_INSYNC_REPLICAS", "2");
+                .withVariable("WEIRLOG_TOPIC_DEFAULTS_MIN_INSYNC_REPLICAS", "2")
+                .start();
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
     }
 
     @Test
-    void goesBackToTheDefaultForNewTopics(@TempDir Path folder) throws Exception {
-        try (var node = setup(folder).start()) {
-            node.createTopic("orders", 1, Map.of(OF_THE_NODE, "600000", BUILT_IN, "5000", MIN_IN_SYNC, "1"));
-            var configs = alter(
-                    node,
-                    AlterTopicRequest.newBuilder().addDeleteConfigs(OF_THE_NODE).addDeleteConfigs(BUILT_IN));
-            assertEquals("500000", configs.get(OF_THE_NODE));
-            assertEquals("604800000", configs.get(BUILT_IN));
-        }
+    void goesBackToTheDefaultForNewTopics() {
+        node.createTopic("defaults", 1, Map.of(OF_THE_NODE, "600000", BUILT_IN, "5000", MIN_IN_SYNC, "1"));
+        var configs = alter(
+                "defaults",
+                AlterTopicRequest.newBuilder().addDeleteConfigs(OF_THE_NODE).addDeleteConfigs(BUILT_IN));
+        assertEquals("500000", configs.get(OF_THE_NODE));
+        assertEquals("604800000", configs.get(BUILT_IN));
     }
 
     /// The default asks for two replicas, and the topic has one.
     @Test
-    void asksForNoMoreReplicasThanThereAre(@TempDir Path folder) throws Exception {
-        try (var node = setup(folder).start()) {
-            node.createTopic("orders", 1, Map.of(MIN_IN_SYNC, "1"));
-            var configs = alter(node, AlterTopicRequest.newBuilder().addDeleteConfigs(MIN_IN_SYNC));
-            assertEquals("1", configs.get(MIN_IN_SYNC));
-        }
+    void asksForNoMoreReplicasThanThereAre() {
+        node.createTopic("one-replica", 1, Map.of(MIN_IN_SYNC, "1"));
+        var configs = alter("one-replica", AlterTopicRequest.newBuilder().addDeleteConfigs(MIN_IN_SYNC));
+        assertEquals("1", configs.get(MIN_IN_SYNC));
     }
 
     @Test
-    void newTopicsAskForNoMoreReplicasThanTheyHave(@TempDir Path folder) throws Exception {
-        try (var node = setup(folder).start()) {
-            var created = node.admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName("orders")
-                            .setReplicationFactor(1)
-                            .build());
-            assertEquals("1", values(created.getTopic()).get(MIN_IN_SYNC));
-            // Who asks for it by name means it.
-            var tooMany = CreateTopicRequest.newBuilder()
-                    .setName("payments")
-                    .setReplicationFactor(1)
-                    .putConfigs(MIN_IN_SYNC, "2")
-                    .build();
-            var refused = assertThrows(
-                    StatusRuntimeException.class, () -> node.admin().createTopic(tooMany));
-            assertEquals(
-                    ErrorReason.ERROR_REASON_INVALID_CONFIG,
-                    Problems.fromThrowable(refused).getReason());
-        }
+    void newTopicsAskForNoMoreReplicasThanTheyHave() {
+        var created = node.admin()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName("orders")
+                        .setReplicationFactor(1)
+                        .build());
+        assertEquals("1", values(created.getTopic()).get(MIN_IN_SYNC));
+        // Who asks for it by name means it.
+        var tooMany = CreateTopicRequest.newBuilder()
+                .setName("payments")
+                .setReplicationFactor(1)
+                .putConfigs(MIN_IN_SYNC, "2")
+                .build();
+        var refused = assertThrows(
+                StatusRuntimeException.class, () -> node.admin().createTopic(tooMany));
+        assertEquals(
+                ErrorReason.ERROR_REASON_INVALID_CONFIG,
+                Problems.fromThrowable(refused).getReason());
     }
 
     @Test
-    void isNotSetAtTheSameTime(@TempDir Path folder) throws Exception {
-        try (var node = setup(folder).start()) {
-            node.createTopic("orders", 1, Map.of(MIN_IN_SYNC, "1"));
-            var both = AlterTopicRequest.newBuilder()
-                    .putSetConfigs(OF_THE_NODE, "600000")
-                    .addDeleteConfigs(OF_THE_NODE);
-            var refused = assertThrows(StatusRuntimeException.class, () -> alter(node, both));
-            assertEquals(
-                    ErrorReason.ERROR_REASON_INVALID_CONFIG,
-                    Problems.fromThrowable(refused).getReason());
-        }
+    void isNotSetAtTheSameTime() {
+        node.createTopic("both", 1, Map.of(MIN_IN_SYNC, "1"));
+        var both = AlterTopicRequest.newBuilder()
+                .putSetConfigs(OF_THE_NODE, "600000")
+                .addDeleteConfigs(OF_THE_NODE);
+        var refused = assertThrows(StatusRuntimeException.class, () -> alter("both", both));
+        assertEquals(
+                ErrorReason.ERROR_REASON_INVALID_CONFIG,
+                Problems.fromThrowable(refused).getReason());
     }
 
-    private static Map<String, String> alter(TestNode node, AlterTopicRequest.Builder request) {
-        var altered = node.admin().alterTopic(request.setName("orders").build());
+    private Map<String, String> alter(String topic, AlterTopicRequest.Builder request) {
+        var altered = node.admin().alterTopic(request.setName(topic).build());
         return values(altered.getTopic());
     }
 

@@ -20,6 +20,7 @@ import io.weirlog.v1.PartitionRef;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class GroupFailoverTest {
 
     /// However short its member waits for each answer.
     @Test
+    @Tag("long")
     void theFirstGroupBeginsWhileABrokerIsDown() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, TOPIC, 1)) {
             cluster.stop(3);
@@ -94,6 +96,7 @@ class GroupFailoverTest {
 
     /// A broker that was restarted knows the topics as of a later index than those that ran on.
     @Test
+    @Tag("long")
     void groupsAreThereAfterARestartAndALaterFailover() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, TOPIC, 1)) {
             commit(cluster.node(1));

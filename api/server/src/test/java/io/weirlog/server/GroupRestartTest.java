@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +142,7 @@ class GroupRestartTest {
     }
 
     @Test
+    @Tag("long")
     void noCommittedOffsetIsLostOrGoesBackWhileEveryBrokerIsRestarted() throws Exception {
         // The second stops without waiting until others lead in its place.
         try (var cluster = new TestCluster(folder, NODES, NODES).with(2, ConfigKeys.SHUTDOWN_GRACE, "0s")) {

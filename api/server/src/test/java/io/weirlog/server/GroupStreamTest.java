@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Assignor;
@@ -31,20 +33,41 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whole consumers in one stream each, as a client in any language would write them: through any broker, with
 /// partitions that come and go.
 @Timeout(120)
 class GroupStreamTest {
-    private static final String GROUP = "shipping";
-    private static final String TOPIC = "parcels";
     private static final int PARTITIONS = 6;
+
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster();
 
     @TempDir
     private Path folder;
+
+    private final List<Consumer> opened = new ArrayList<>();
+    private String groupId;
+    private String topicName;
+
+    @BeforeEach
+    void name(TestInfo test) {
+        topicName = SHARED.name(test.getTestMethod().orElseThrow().getName());
+        groupId = topicName + "-readers";
+    }
+
+    @AfterEach
+    void cancelStreams() {
+        opened.forEach(Consumer::cancel);
+    }
 
     /// What all consumers of a test have seen, by partition: how often each value came.
     private final Map<String, Integer> seen = new ConcurrentHashMap<>();
@@ -79,6 +102,7 @@ class GroupStreamTest {
 
         private Consumer(TestNode node, GroupSubscription.Builder subscription) {
             requests = ConsumerServiceGrpc.newStub(node.channel).consume(this);
+            opened.add(this);
             send(ConsumeRequest.newBuilder()
                     .setInitial(ConsumeInitial.newBuilder()
                             .setGroup(subscription)
@@ -180,15 +204,19 @@ class GroupStreamTest {
             partitions.clear();
         }
 
+        synchronized void cancel() {
+            requests.onError(Status.CANCELLED.asException());
+        }
+
         void leave() {
             requests.onCompleted();
         }
     }
 
-    private static GroupSubscription.Builder subscription() {
+    private GroupSubscription.Builder subscription() {
         return GroupSubscription.newBuilder()
-                .setGroupId(GROUP)
-                .addTopics(TOPIC)
+                .setGroupId(groupId)
+                .addTopics(topicName)
                 .setSessionTimeout(Duration.newBuilder().setSeconds(3));
     }
 
@@ -207,7 +235,7 @@ class GroupStreamTest {
 
     private void write(TestNode node, String prefix) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            node.append(TOPIC, partition, prefix + partition + "a", prefix + partition + "b");
+            node.append(topicName, partition, prefix + partition + "a", prefix + partition + "b");
         }
     }
 
@@ -224,50 +252,51 @@ class GroupStreamTest {
 
     @Test
     void consumersOfAllBrokersShareTheWork() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
-            write(cluster.node(1), "first-");
-            var consumers = new ArrayList<Consumer>();
-            consumers.add(new Consumer(cluster.node(1)));
-            await(() -> share(consumers) && haveSeen("first-"));
-            consumers.add(new Consumer(cluster.node(2)));
-            consumers.add(new Consumer(cluster.node(3)));
-            await(() -> share(consumers));
-            write(cluster.node(2), "second-");
-            await(() -> haveSeen("second-"));
-            await(() -> consumers.stream().allMatch(Consumer::allCommitted));
-            consumers.removeFirst().leave();
-            await(() -> share(consumers));
-            write(cluster.node(3), "third-");
-            await(() -> haveSeen("third-"));
-            await(() -> consumers.stream().allMatch(Consumer::allCommitted));
-            // Every change of owners was acknowledged, and each batch was committed: nothing came twice.
-            seen.forEach((value, times) -> assertEquals(1, times, value));
-            consumers.forEach(consumer -> assertEquals(List.of(), consumer.problems));
-        }
+        var cluster = SHARED.get();
+        cluster.createTopic(topicName, PARTITIONS);
+        write(cluster.node(1), "first-");
+        var consumers = new ArrayList<Consumer>();
+        consumers.add(new Consumer(cluster.node(1)));
+        await(() -> share(consumers) && haveSeen("first-"));
+        consumers.add(new Consumer(cluster.node(2)));
+        consumers.add(new Consumer(cluster.node(3)));
+        await(() -> share(consumers));
+        write(cluster.node(2), "second-");
+        await(() -> haveSeen("second-"));
+        await(() -> consumers.stream().allMatch(Consumer::allCommitted));
+        consumers.removeFirst().leave();
+        await(() -> share(consumers));
+        write(cluster.node(3), "third-");
+        await(() -> haveSeen("third-"));
+        await(() -> consumers.stream().allMatch(Consumer::allCommitted));
+        // Every change of owners was acknowledged, and each batch was committed: nothing came twice.
+        seen.forEach((value, times) -> assertEquals(1, times, value));
+        consumers.forEach(consumer -> assertEquals(List.of(), consumer.problems));
     }
 
     /// Two of the three brokers are not the group's coordinator.
     @Test
     void theGroupDividesAsMostOfItsConsumersAsk() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
-            var consumers = new ArrayList<Consumer>();
-            consumers.add(new Consumer(cluster.node(1), Assignor.ASSIGNOR_UNIFORM));
-            consumers.add(new Consumer(cluster.node(2), Assignor.ASSIGNOR_RANGE));
-            consumers.add(new Consumer(cluster.node(3), Assignor.ASSIGNOR_RANGE));
-            await(() -> consumers.stream()
-                    .map(Consumer::owned)
-                    .collect(Collectors.toSet())
-                    .equals(Set.of(Set.of(0, 1), Set.of(2, 3), Set.of(4, 5))));
-            var group = GroupsServiceGrpc.newBlockingStub(cluster.node(1).channel)
-                    .describeGroup(
-                            DescribeGroupRequest.newBuilder().setGroupId(GROUP).build());
-            assertEquals(Assignor.ASSIGNOR_RANGE, group.getAssignor());
-        }
+        var cluster = SHARED.get();
+        cluster.createTopic(topicName, PARTITIONS);
+        var consumers = new ArrayList<Consumer>();
+        consumers.add(new Consumer(cluster.node(1), Assignor.ASSIGNOR_UNIFORM));
+        consumers.add(new Consumer(cluster.node(2), Assignor.ASSIGNOR_RANGE));
+        consumers.add(new Consumer(cluster.node(3), Assignor.ASSIGNOR_RANGE));
+        await(() -> consumers.stream()
+                .map(Consumer::owned)
+                .collect(Collectors.toSet())
+                .equals(Set.of(Set.of(0, 1), Set.of(2, 3), Set.of(4, 5))));
+        var group = GroupsServiceGrpc.newBlockingStub(cluster.node(1).channel)
+                .describeGroup(
+                        DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
+        assertEquals(Assignor.ASSIGNOR_RANGE, group.getAssignor());
     }
 
     @Test
+    @Tag("long")
     void aMemberMayCommitAndGoWhileItsBrokerStops() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
+        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             var consumers = new ArrayList<Consumer>();
             for (int id = 1; id <= 2; id++) {
                 consumers.add(new Consumer(cluster.node(id)));
@@ -293,8 +322,9 @@ class GroupStreamTest {
     }
 
     @Test
+    @Tag("long")
     void othersTakeOverWhenABrokerStopsWithItsConsumers() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
+        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             var consumers = new ArrayList<Consumer>();
             for (int id = 1; id <= 3; id++) {
                 consumers.add(new Consumer(cluster.node(id)));
@@ -316,23 +346,23 @@ class GroupStreamTest {
     /// As a client does whose connection broke while its broker lives on.
     @Test
     void aStreamGoesOnAsTheMemberOfOneThatIsStillThere() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
-            var consumers = new ArrayList<Consumer>();
-            consumers.add(new Consumer(cluster.node(1)));
-            consumers.add(new Consumer(cluster.node(2)));
-            await(() -> share(consumers));
-            write(cluster.node(1), "first-");
-            await(() -> haveSeen("first-") && consumers.stream().allMatch(Consumer::allCommitted));
-            var former = consumers.getFirst();
-            var owned = former.owned();
-            var heir = new Consumer(cluster.node(3), former.memberId());
-            await(() -> heir.owned().equals(owned) && former.hasEnded());
-            assertEquals(former.memberId(), heir.memberId());
-            consumers.set(0, heir);
-            assertTrue(share(consumers));
-            write(cluster.node(2), "second-");
-            await(() -> haveSeen("second-"));
-            seen.forEach((value, times) -> assertEquals(1, times, value));
-        }
+        var cluster = SHARED.get();
+        cluster.createTopic(topicName, PARTITIONS);
+        var consumers = new ArrayList<Consumer>();
+        consumers.add(new Consumer(cluster.node(1)));
+        consumers.add(new Consumer(cluster.node(2)));
+        await(() -> share(consumers));
+        write(cluster.node(1), "first-");
+        await(() -> haveSeen("first-") && consumers.stream().allMatch(Consumer::allCommitted));
+        var former = consumers.getFirst();
+        var owned = former.owned();
+        var heir = new Consumer(cluster.node(3), former.memberId());
+        await(() -> heir.owned().equals(owned) && former.hasEnded());
+        assertEquals(former.memberId(), heir.memberId());
+        consumers.set(0, heir);
+        assertTrue(share(consumers));
+        write(cluster.node(2), "second-");
+        await(() -> haveSeen("second-"));
+        seen.forEach((value, times) -> assertEquals(1, times, value));
     }
 }

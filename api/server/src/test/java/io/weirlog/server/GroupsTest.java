@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AlterTopicRequest;
@@ -38,22 +39,35 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Groups through the service for clients that fetch by themselves: over several brokers, any of which is asked.
 @Timeout(120)
 class GroupsTest {
-    private static final String GROUP = "billing";
-    private static final String TOPIC = "orders";
     private static final int PARTITIONS = 6;
+
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster();
 
     @TempDir
     private Path folder;
 
+    private String groupId;
+    private String topicName;
+
+    @BeforeEach
+    void name(TestInfo test) {
+        topicName = SHARED.name(test.getTestMethod().orElseThrow().getName());
+        groupId = topicName + "-readers";
+    }
+
     /// A member that owns whatever it may.
-    private static final class Member {
+    private final class Member {
         private final GroupsServiceGrpc.GroupsServiceBlockingStub groups;
         private HeartbeatResponse last = HeartbeatResponse.getDefaultInstance();
 
@@ -63,14 +77,14 @@ class GroupsTest {
 
         Member heartbeat() {
             var request = HeartbeatRequest.newBuilder()
-                    .setGroupId(GROUP)
+                    .setGroupId(groupId)
                     .setMemberId(last.getMemberId())
                     .setMemberEpoch(last.getMemberEpoch())
                     .addAllOwned(last.getAssignedList())
                     .setMaxWait(Duration.newBuilder().setNanos(200_000_000));
             if (last.getMemberEpoch() == 0) {
                 request.setSubscription(MemberSubscription.newBuilder()
-                        .addTopics(TOPIC)
+                        .addTopics(topicName)
                         .setSessionTimeout(Duration.newBuilder().setSeconds(20)));
             }
             last = groups.withDeadlineAfter(20, TimeUnit.SECONDS).heartbeat(request.build());
@@ -80,7 +94,7 @@ class GroupsTest {
         Set<Integer> partitions() {
             var all = new TreeSet<Integer>();
             for (var topic : last.getAssignedList()) {
-                assertEquals(TOPIC, topic.getTopic());
+                assertEquals(topicName, topic.getTopic());
                 all.addAll(topic.getPartitionsList());
             }
             return all;
@@ -96,13 +110,13 @@ class GroupsTest {
         return members;
     }
 
-    private static CommitOffsetsRequest.Builder commit(Member member, int partition, long offset) {
+    private CommitOffsetsRequest.Builder commit(Member member, int partition, long offset) {
         return CommitOffsetsRequest.newBuilder()
-                .setGroupId(GROUP)
+                .setGroupId(groupId)
                 .setMemberId(member.last.getMemberId())
                 .setMemberEpoch(member.last.getMemberEpoch())
                 .addOffsets(OffsetCommit.newBuilder()
-                        .setTopic(TOPIC)
+                        .setTopic(topicName)
                         .setPartition(partition)
                         .setNextOffset(offset)
                         .setNote("done"));
@@ -110,48 +124,48 @@ class GroupsTest {
 
     @Test
     void membersOfAllBrokersShareThePartitions() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
-            var members = new ArrayList<Member>();
-            for (int id = 1; id <= 3; id++) {
-                members.add(new Member(cluster.node(id)));
-                if (id != 2) {
-                    settled(members);
-                }
+        var cluster = SHARED.get();
+        cluster.createTopic(topicName, PARTITIONS);
+        var members = new ArrayList<Member>();
+        for (int id = 1; id <= 3; id++) {
+            members.add(new Member(cluster.node(id)));
+            if (id != 2) {
+                settled(members);
             }
-            var all = new TreeSet<Integer>();
-            members.forEach(member -> member.partitions()
-                    .forEach(partition -> assertTrue(all.add(partition), "two own partition " + partition)));
-            assertEquals(PARTITIONS, all.size());
-            var group = cluster.node(2)
-                    .groups()
-                    .describeGroup(
-                            DescribeGroupRequest.newBuilder().setGroupId(GROUP).build());
-            assertEquals(GroupState.GROUP_STATE_STABLE, group.getState(), group::toString);
-            assertEquals(3, group.getMembersCount());
-            assertEquals("", group.getReason());
-
-            var leaving = members.removeFirst();
-            cluster.node(3)
-                    .groups()
-                    .leave(LeaveRequest.newBuilder()
-                            .setGroupId(GROUP)
-                            .setMemberId(leaving.last.getMemberId())
-                            .setMemberEpoch(leaving.last.getMemberEpoch())
-                            .build());
-            settled(members);
-            var gone = assertThrows(StatusRuntimeException.class, leaving::heartbeat);
-            assertEquals(
-                    ErrorReason.ERROR_REASON_UNKNOWN_MEMBER,
-                    Problems.fromThrowable(gone).getReason());
         }
+        var all = new TreeSet<Integer>();
+        members.forEach(member -> member.partitions()
+                .forEach(partition -> assertTrue(all.add(partition), "two own partition " + partition)));
+        assertEquals(PARTITIONS, all.size());
+        var group = cluster.node(2)
+                .groups()
+                .describeGroup(
+                        DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
+        assertEquals(GroupState.GROUP_STATE_STABLE, group.getState(), group::toString);
+        assertEquals(3, group.getMembersCount());
+        assertEquals("", group.getReason());
+
+        var leaving = members.removeFirst();
+        cluster.node(3)
+                .groups()
+                .leave(LeaveRequest.newBuilder()
+                        .setGroupId(groupId)
+                        .setMemberId(leaving.last.getMemberId())
+                        .setMemberEpoch(leaving.last.getMemberEpoch())
+                        .build());
+        settled(members);
+        var gone = assertThrows(StatusRuntimeException.class, leaving::heartbeat);
+        assertEquals(
+                ErrorReason.ERROR_REASON_UNKNOWN_MEMBER,
+                Problems.fromThrowable(gone).getReason());
     }
 
     @Test
     void committedOffsetsSurviveTheCoordinator() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
+        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             var member = settled(List.of(new Member(cluster.node(1)))).getFirst();
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                cluster.node(2).append(TOPIC, partition, "a", "b", "c");
+                cluster.node(2).append(topicName, partition, "a", "b", "c");
                 var committed = cluster.node(partition % 3 + 1)
                         .groups()
                         .commitOffsets(commit(member, partition, 2).build());
@@ -164,7 +178,7 @@ class GroupsTest {
                     .groups()
                     .withDeadlineAfter(30, TimeUnit.SECONDS)
                     .fetchOffsets(
-                            FetchOffsetsRequest.newBuilder().setGroupId(GROUP).build());
+                            FetchOffsetsRequest.newBuilder().setGroupId(groupId).build());
             assertEquals(PARTITIONS, offsets.getOffsetsCount());
             offsets.getOffsetsList().forEach(offset -> {
                 assertEquals(2, offset.getNextOffset());
@@ -174,29 +188,29 @@ class GroupsTest {
                     .groups()
                     .withDeadlineAfter(30, TimeUnit.SECONDS)
                     .describeGroup(
-                            DescribeGroupRequest.newBuilder().setGroupId(GROUP).build());
+                            DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
             group.getOffsetsList().forEach(offset -> assertEquals(1, offset.getLagRecords(), offset::toString));
         }
     }
 
     @Test
     void toolsListResetAndDelete() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
-            cluster.node(1).append(TOPIC, 0, "a", "b", "c", "d");
+        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
+            cluster.node(1).append(topicName, 0, "a", "b", "c", "d");
             var groups = cluster.node(3).groups().withDeadlineAfter(60, TimeUnit.SECONDS);
             var set = groups.setOffsets(SetOffsetsRequest.newBuilder()
-                    .setGroupId(GROUP)
+                    .setGroupId(groupId)
                     .addOffsets(OffsetReset.newBuilder()
-                            .setTopic(TOPIC)
+                            .setTopic(topicName)
                             .setPosition(
                                     StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance())))
                     .build());
             assertEquals(PARTITIONS, set.getResultsCount());
             assertEquals(4, set.getResults(0).getNewOffset());
             var back = groups.setOffsets(SetOffsetsRequest.newBuilder()
-                    .setGroupId(GROUP)
+                    .setGroupId(groupId)
                     .addOffsets(OffsetReset.newBuilder()
-                            .setTopic(TOPIC)
+                            .setTopic(topicName)
                             .setPartition(0)
                             .setShiftBy(-3))
                     .build());
@@ -204,12 +218,12 @@ class GroupsTest {
             assertEquals(1, back.getResults(0).getNewOffset());
             var listed = cluster.node(2).groups().listGroups(ListGroupsRequest.getDefaultInstance());
             assertEquals(
-                    List.of(GROUP),
+                    List.of(groupId),
                     listed.getGroupsList().stream()
                             .map(group -> group.getGroupId())
                             .toList());
             assertEquals(GroupState.GROUP_STATE_EMPTY, listed.getGroups(0).getState());
-            groups.deleteGroup(DeleteGroupRequest.newBuilder().setGroupId(GROUP).build());
+            groups.deleteGroup(DeleteGroupRequest.newBuilder().setGroupId(groupId).build());
             assertEquals(
                     0, groups.listGroups(ListGroupsRequest.getDefaultInstance()).getGroupsCount());
         }
@@ -217,80 +231,80 @@ class GroupsTest {
 
     @Test
     void nonsenseIsRefusedByName() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, TOPIC, PARTITIONS)) {
-            var groups = cluster.node(1).groups().withDeadlineAfter(60, TimeUnit.SECONDS);
-            assertEquals(
-                    ErrorReason.ERROR_REASON_INVALID_GROUP,
-                    reason(() -> groups.heartbeat(HeartbeatRequest.newBuilder()
-                            .setGroupId("")
-                            .setSubscription(MemberSubscription.newBuilder().addTopics(TOPIC))
-                            .build())));
-            assertEquals(
-                    ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                    reason(() -> groups.heartbeat(
-                            HeartbeatRequest.newBuilder().setGroupId(GROUP).build())));
-            var member = settled(List.of(new Member(cluster.node(2)))).getFirst();
-            assertEquals(
-                    ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
-                    reason(() -> groups.deleteGroup(
-                            DeleteGroupRequest.newBuilder().setGroupId(GROUP).build())));
-            var stale = commit(member, 0, 1).setMemberEpoch(member.last.getMemberEpoch() + 1);
-            var unknown = commit(member, 0, 1).setMemberId("nobody");
-            for (var wrong : List.of(stale, unknown)) {
-                var reason = committedOrRefused(groups, wrong.build());
-                assertTrue(
-                        reason == ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH
-                                || reason == ErrorReason.ERROR_REASON_UNKNOWN_MEMBER,
-                        reason::toString);
-            }
-            assertEquals(
-                    ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                    reason(() -> cluster.node(3).append(InternalTopics.OFFSETS, 0, "mischief")));
-            assertEquals(
-                    ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                    reason(() -> cluster.node(3)
-                            .admin()
-                            .deleteTopic(DeleteTopicRequest.newBuilder()
-                                    .setName(InternalTopics.OFFSETS)
-                                    .build())));
-            assertEquals(
-                    ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                    reason(() -> cluster.node(3)
-                            .admin()
-                            .createPartitions(CreatePartitionsRequest.newBuilder()
-                                    .setName(InternalTopics.OFFSETS)
-                                    .setPartitions(32)
-                                    .build())));
-            assertEquals(
-                    ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                    reason(() -> cluster.node(3)
-                            .admin()
-                            .alterTopic(AlterTopicRequest.newBuilder()
-                                    .setName(InternalTopics.OFFSETS)
-                                    .addDeleteConfigs("cleanup.policy")
-                                    .build())));
-            assertEquals(
-                    0,
-                    groups.fetchOffsets(FetchOffsetsRequest.newBuilder()
-                                    .setGroupId(GROUP)
-                                    .addPartitions(TopicPartitions.newBuilder()
-                                            .setTopic(TOPIC)
-                                            .addPartitions(0))
-                                    .build())
-                            .getOffsetsCount());
+        var cluster = SHARED.get();
+        cluster.createTopic(topicName, PARTITIONS);
+        var groups = cluster.node(1).groups().withDeadlineAfter(60, TimeUnit.SECONDS);
+        assertEquals(
+                ErrorReason.ERROR_REASON_INVALID_GROUP,
+                reason(() -> groups.heartbeat(HeartbeatRequest.newBuilder()
+                        .setGroupId("")
+                        .setSubscription(MemberSubscription.newBuilder().addTopics(topicName))
+                        .build())));
+        assertEquals(
+                ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                reason(() -> groups.heartbeat(
+                        HeartbeatRequest.newBuilder().setGroupId(groupId).build())));
+        var member = settled(List.of(new Member(cluster.node(2)))).getFirst();
+        assertEquals(
+                ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
+                reason(() -> groups.deleteGroup(
+                        DeleteGroupRequest.newBuilder().setGroupId(groupId).build())));
+        var stale = commit(member, 0, 1).setMemberEpoch(member.last.getMemberEpoch() + 1);
+        var unknown = commit(member, 0, 1).setMemberId("nobody");
+        for (var wrong : List.of(stale, unknown)) {
+            var reason = committedOrRefused(groups, wrong.build());
+            assertTrue(
+                    reason == ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH
+                            || reason == ErrorReason.ERROR_REASON_UNKNOWN_MEMBER,
+                    reason::toString);
         }
+        assertEquals(
+                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
+                reason(() -> cluster.node(3).append(InternalTopics.OFFSETS, 0, "mischief")));
+        assertEquals(
+                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
+                reason(() -> cluster.node(3)
+                        .admin()
+                        .deleteTopic(DeleteTopicRequest.newBuilder()
+                                .setName(InternalTopics.OFFSETS)
+                                .build())));
+        assertEquals(
+                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
+                reason(() -> cluster.node(3)
+                        .admin()
+                        .createPartitions(CreatePartitionsRequest.newBuilder()
+                                .setName(InternalTopics.OFFSETS)
+                                .setPartitions(32)
+                                .build())));
+        assertEquals(
+                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
+                reason(() -> cluster.node(3)
+                        .admin()
+                        .alterTopic(AlterTopicRequest.newBuilder()
+                                .setName(InternalTopics.OFFSETS)
+                                .addDeleteConfigs("cleanup.policy")
+                                .build())));
+        assertEquals(
+                0,
+                groups.fetchOffsets(FetchOffsetsRequest.newBuilder()
+                                .setGroupId(groupId)
+                                .addPartitions(TopicPartitions.newBuilder()
+                                        .setTopic(topicName)
+                                        .addPartitions(0))
+                                .build())
+                        .getOffsetsCount());
     }
 
     /// Topics that were deleted while a client read them do not keep it from committing the others.
     @Test
     void unknownPartitionsAreRefusedByThemselves() throws Exception {
         try (var node = TestNode.start(folder)) {
-            node.createTopic(TOPIC, 1, Map.of());
-            var request = CommitOffsetsRequest.newBuilder().setGroupId(GROUP);
-            for (var topic : List.of("gone", TOPIC, "gone-too")) {
+            node.createTopic(topicName, 1, Map.of());
+            var request = CommitOffsetsRequest.newBuilder().setGroupId(groupId);
+            for (var topic : List.of("gone", topicName, "gone-too")) {
                 request.addOffsets(OffsetCommit.newBuilder().setTopic(topic));
             }
-            request.addOffsets(OffsetCommit.newBuilder().setTopic(TOPIC).setPartition(-1));
+            request.addOffsets(OffsetCommit.newBuilder().setTopic(topicName).setPartition(-1));
             var results = node.groups().commitOffsets(request.build()).getResultsList();
             assertFalse(results.get(1).hasProblem(), results::toString);
             for (var unknown : List.of(results.get(0), results.get(2), results.get(3))) {

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ class MemoryHogTest {
     private static final int RECORD_BYTES = 900_000;
 
     @Test
+    @Tag("long")
     void whoHoldsItsShareLeavesTheRestToOthers(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)
                 .with(ConfigKeys.MAX_REQUEST_BYTES, "1MiB")

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void dataDirectoriesOfOthersAreRefusedByName() throws IOException, NodeStartException {
         TestNode.start(spread("a", "b")).close();
         try (var other = TestNode.start(
@@ -148,6 +150,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void aPartitionInTwoDataDirectoriesIsRefused() throws IOException, NodeStartException {
         try (var node = TestNode.start(spread("a", "b"))) {
             node.createTopic("orders", 1, Map.of());
@@ -157,6 +160,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void partitionsLeftBehindInTheNodesFolderAreNotForgotten() throws NodeStartException {
         var home = NodeConfig.embedded(dataDir.resolve("home"));
         try (var node = TestNode.start(home)) {
@@ -171,6 +175,7 @@ class NodeStartTest {
 
     /// A failed disk must not keep the others' partitions out of service.
     @Test
+    @Tag("long")
     void aNodeStartsWithoutADirectoryThatCannotBeUsed() throws IOException, NodeStartException {
         try (var node = TestNode.start(spread("a", "b"))) {
             node.createTopic("orders", 2, Map.of());

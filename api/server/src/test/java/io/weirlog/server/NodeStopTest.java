@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,7 @@ class NodeStopTest {
     /// Wherever the partitions are led: here, elsewhere, or at several brokers.
     @Test
     @Timeout(90)
+    @Tag("long")
     void whoWaitsForRecordsIsAnsweredBeforeTheStop() throws Exception {
         try (var cluster = TestCluster.ofThree(directory, "orders", 3)) {
             var node = cluster.node(1);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class OutagesOverHttpTest {
 
     /// From offset 0 on, the oldest records of the partition would pass for new ones when its leader is back.
     @Test
+    @Tag("long")
     void aSearchOfTheNewestInventsNoPositionForAPartitionWithoutALeader() throws Exception {
         cluster.stop(BROKER);
         var newest = get(CONTROLLER, "/v1/topics/orders/search");

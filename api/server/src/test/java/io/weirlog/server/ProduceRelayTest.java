@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ProduceResponse;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// A Produce stream to one broker writes to all leaders.
 class ProduceRelayTest extends StreamRelay {
@@ -35,14 +37,15 @@ class ProduceRelayTest extends StreamRelay {
             int first = partition;
             var once =
                     IntStream.range(0, 200).mapToObj(i -> "v" + (first + 3 * i)).toList();
-            var read = cluster.node(1).values(TOPIC, partition);
+            var read = cluster.node(1).values(orders, partition);
             assertEquals(once, read.subList(0, 200));
             assertEquals(600, read.size());
         }
     }
 
     @Test
-    void aProduceStreamOutlivesTheLeadersThatStop() throws InterruptedException {
+    void aProduceStreamOutlivesTheLeadersThatStop(@TempDir Path folder) throws InterruptedException {
+        useOwnCluster(folder);
         var stream = new Producing(1);
         int sent = 0;
         int answered = 0;
@@ -71,7 +74,7 @@ class ProduceRelayTest extends StreamRelay {
                         result::toString);
             }
         }
-        var read = cluster.node(2).values(TOPIC, 2);
+        var read = cluster.node(2).values(orders, 2);
         assertTrue(acknowledged.contains("v299"));
         assertTrue(read.containsAll(acknowledged));
         var inOrder = numbered("v", 300).stream().filter(read::contains).toList();

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ class QuorumGuardsTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void controllersAreAddedByTheConfigurationAndReplacedAfterARemoval() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.start(1);
@@ -87,6 +89,7 @@ class QuorumGuardsTest {
 
     /// Nobody tells it: it learns that when it asks the others for their votes.
     @Test
+    @Tag("long")
     void aControllerThatWasRemovedWhileItWasDownSaysSo() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);
@@ -109,6 +112,7 @@ class QuorumGuardsTest {
 
     /// As by a chart that is told to run its controllers apart.
     @Test
+    @Tag("long")
     void anotherQuorumGetsNoneOfTheNodes() throws Exception {
         try (var cluster = new TestCluster(folder.resolve("own"), 2, 1);
                 var other = new TestCluster(folder.resolve("other"), 1, 1)) {
@@ -139,6 +143,7 @@ class QuorumGuardsTest {
     }
 
     @Test
+    @Tag("long")
     void aControllerThatStopsWaitsUntilTheOthersAreAMajority() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)
                 .with(ConfigKeys.ROLES, "controller")

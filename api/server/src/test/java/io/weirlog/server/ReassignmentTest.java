@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class ReassignmentTest {
     /// Brokers 1 and 2 have a topic that is written to all the time, and broker 2 is to get another one as well: the
     /// same stream carries both.
     @Test
+    @Tag("long")
     void whatIsAddedIsThrottledAndWhatIsInSyncIsNot() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)
                 .with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, Long.toString(BYTES_PER_SECOND))) {

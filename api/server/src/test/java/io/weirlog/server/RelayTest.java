@@ -17,15 +17,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.record.Compression;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
@@ -35,7 +31,6 @@ import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.RecordForm;
-import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Routing;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.Problems;
@@ -51,50 +46,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Single calls, to brokers that do not lead the partitions: partition 0 of the topic is led by broker 1, 1 by 2, 2 by
 /// 3.
-@Timeout(120)
-class RelayTest {
-    private static final String TOPIC = "orders";
-    private static final int PARTITIONS = 3;
-
-    private TestCluster cluster;
-
-    @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        // Leaders that come back do not get their partitions back: the test says who leads.
-        cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false");
-        cluster.start(1, 2, 3);
-        cluster.node(1)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(TOPIC)
-                        .addReplicas(replicas(1, 2, 3))
-                        .addReplicas(replicas(2, 3, 1))
-                        .addReplicas(replicas(3, 2, 1))
-                        .build());
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
-
-    private static Replicas replicas(Integer... brokers) {
-        return Replicas.newBuilder().addAllBrokerIds(List.of(brokers)).build();
-    }
-
-    private static FetchRequest.Builder fetchAll(long... offsets) {
+class RelayTest extends StreamRelay {
+    private FetchRequest.Builder fetchAll(long... offsets) {
         var request = FetchRequest.newBuilder();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             request.addPartitions(FetchPartition.newBuilder()
-                    .setTopic(TOPIC)
+                    .setTopic(orders)
                     .setPartition(partition)
                     .setOffset(offsets.length == 0 ? 0 : offsets[partition]));
         }
@@ -117,7 +79,7 @@ class RelayTest {
         for (int node = 1; node <= 3; node++) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 var result = cluster.node(node)
-                        .append(TOPIC, partition, "a", "b" + node)
+                        .append(orders, partition, "a", "b" + node)
                         .getFirst();
                 assertTrue(result.hasAppended(), result::toString);
                 assertEquals(2L * (node - 1), result.getAppended().getBaseOffset());
@@ -132,7 +94,7 @@ class RelayTest {
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 assertEquals(
                         List.of("a", "b1", "a", "b2", "a", "b3"),
-                        cluster.node(node).values(TOPIC, partition));
+                        cluster.node(node).values(orders, partition));
             }
         }
     }
@@ -143,7 +105,7 @@ class RelayTest {
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             var appends = IntStream.range(0, 400)
                     .mapToObj(i -> executor.submit(
-                            () -> cluster.node(1).append(TOPIC, 1, "v" + i).getFirst()))
+                            () -> cluster.node(1).append(orders, 1, "v" + i).getFirst()))
                     .toList();
             for (var append : appends) {
                 var result = append.get(30, TimeUnit.SECONDS);
@@ -154,7 +116,7 @@ class RelayTest {
 
     @Test
     void recordsOfOneRequestGoToSeveralLeaders() {
-        var request = AppendRequest.newBuilder().setTopic(TOPIC);
+        var request = AppendRequest.newBuilder().setTopic(orders);
         IntStream.range(0, 30)
                 .forEach(i -> request.getRecordsBuilder()
                         .addRecordsBuilder()
@@ -180,7 +142,7 @@ class RelayTest {
         var result = cluster.node(1)
                 .producer()
                 .append(AppendRequest.newBuilder()
-                        .setTopic(TOPIC)
+                        .setTopic(orders)
                         .setPartition(1)
                         .setBatch(ByteString.copyFrom(batch.duplicate()))
                         .build())
@@ -188,7 +150,7 @@ class RelayTest {
         assertEquals(2, result.getAppended().getRecordCount(), result::toString);
         var request = FetchRequest.newBuilder()
                 .setForm(RecordForm.RECORD_FORM_BATCHES)
-                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setPartition(1));
+                .addPartitions(FetchPartition.newBuilder().setTopic(orders).setPartition(1));
         var direct = fetch(2, request).getPartitions(0).getBatches();
         assertEquals(batch.remaining(), direct.size());
         assertEquals(direct, fetch(1, request).getPartitions(0).getBatches());
@@ -197,9 +159,9 @@ class RelayTest {
 
     @Test
     void whatTheLeaderRefusesIsToldAsItIs() {
-        assertTrue(cluster.node(2).append(TOPIC, 1, "first").getFirst().hasAppended());
+        assertTrue(cluster.node(2).append(orders, 1, "first").getFirst().hasAppended());
         var unexpected = AppendRequest.newBuilder()
-                .setTopic(TOPIC)
+                .setTopic(orders)
                 .setPartition(1)
                 .setExpectedBaseOffset(7)
                 .setRecords(TestNode.records("x"))
@@ -213,7 +175,7 @@ class RelayTest {
                         1,
                         FetchRequest.newBuilder()
                                 .addPartitions(FetchPartition.newBuilder()
-                                        .setTopic(TOPIC)
+                                        .setTopic(orders)
                                         .setPartition(1)
                                         .setOffset(99)))
                 .getPartitions(0);
@@ -227,7 +189,7 @@ class RelayTest {
         for (int partition = 1; partition < PARTITIONS; partition++) {
             int number = partition;
             var refused = Problems.fromThrowable(assertThrows(
-                    StatusRuntimeException.class, () -> cluster.node(1).appendToLeader(TOPIC, number, "x")));
+                    StatusRuntimeException.class, () -> cluster.node(1).appendToLeader(orders, number, "x")));
             assertNotLeader(refused, partition);
         }
         var fetched = fetch(1, fetchAll().setRouting(Routing.ROUTING_LEADER_ONLY));
@@ -244,11 +206,11 @@ class RelayTest {
         assertEquals(cluster.node(partition + 1).node.clientAddress(), problem.getMetadataOrThrow("leader_address"));
     }
 
-    private static ListOffsetsRequest.Builder latest() {
+    private ListOffsetsRequest.Builder latest() {
         var request = ListOffsetsRequest.newBuilder();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             request.addPartitions(ListOffsetsPartition.newBuilder()
-                    .setTopic(TOPIC)
+                    .setTopic(orders)
                     .setPartition(partition)
                     .setPosition(StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance())));
         }
@@ -260,7 +222,7 @@ class RelayTest {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             for (int i = 0; i <= partition; i++) {
                 assertTrue(cluster.node(1)
-                        .append(TOPIC, partition, "p" + partition)
+                        .append(orders, partition, "p" + partition)
                         .getFirst()
                         .hasAppended());
             }
@@ -268,7 +230,7 @@ class RelayTest {
         for (int node = 1; node <= 3; node++) {
             var mixed = FetchRequest.newBuilder();
             for (var partition : List.of(2, 0, 1, 2, 9)) {
-                mixed.addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setPartition(partition));
+                mixed.addPartitions(FetchPartition.newBuilder().setTopic(orders).setPartition(partition));
             }
             var fetched = fetch(node, mixed);
             assertEquals(
@@ -292,7 +254,7 @@ class RelayTest {
         var big = "x".repeat(40_000);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             for (int i = 0; i < 4; i++) {
-                cluster.node(1).append(TOPIC, partition, big);
+                cluster.node(1).append(orders, partition, big);
             }
         }
         var fetched = fetch(1, fetchAll().setMaxBytes(100_000).setForm(RecordForm.RECORD_FORM_BATCHES));
@@ -311,14 +273,14 @@ class RelayTest {
     @Test
     void whoWaitsIsWokenByALeaderElsewhere() throws Exception {
         var one = FetchRequest.newBuilder()
-                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setPartition(2))
+                .addPartitions(FetchPartition.newBuilder().setTopic(orders).setPartition(2))
                 .setMinBytes(1)
                 .setMaxWait(Duration.newBuilder().setSeconds(20));
         var waitingForOne = CompletableFuture.supplyAsync(() -> fetch(1, one));
         var all = fetchAll().setMinBytes(1).setMaxWait(Duration.newBuilder().setSeconds(20));
         var waitingForAny = CompletableFuture.supplyAsync(() -> fetch(2, all));
         assertThrows(TimeoutException.class, () -> waitingForAny.get(300, TimeUnit.MILLISECONDS));
-        cluster.node(1).append(TOPIC, 2, "news");
+        cluster.node(1).append(orders, 2, "news");
         assertEquals(List.of("news"), values(waitingForOne.get(10, TimeUnit.SECONDS)));
         assertEquals(List.of("news"), values(waitingForAny.get(10, TimeUnit.SECONDS)));
     }
@@ -337,7 +299,8 @@ class RelayTest {
     }
 
     @Test
-    void aLeaderThatStopsCostsAWriterNoMoreThanAPause() throws Exception {
+    void aLeaderThatStopsCostsAWriterNoMoreThanAPause(@TempDir Path folder) throws Exception {
+        useOwnCluster(folder);
         int leader = 3;
         var stop = new AtomicBoolean();
         List<String> acknowledged = new ArrayList<>();
@@ -346,7 +309,7 @@ class RelayTest {
                 () -> {
                     for (int i = 0; !stop.get(); i++) {
                         try {
-                            cluster.node(1).append(TOPIC, leader - 1, "v" + i);
+                            cluster.node(1).append(orders, leader - 1, "v" + i);
                             acknowledged.add("v" + i);
                         } catch (StatusRuntimeException e) {
                             // What was under way when its leader went may be there or not: nobody knows.
@@ -362,7 +325,7 @@ class RelayTest {
         cluster.stop(leader);
         await(() -> leaderOf(leader - 1) != leader);
         assertTrue(
-                cluster.node(2).append(TOPIC, leader - 1, "from 2").getFirst().hasAppended());
+                cluster.node(2).append(orders, leader - 1, "from 2").getFirst().hasAppended());
         stop.set(true);
         writer.get(30, TimeUnit.SECONDS);
         assertTrue(unknown.size() <= 3, unknown::toString);
@@ -376,7 +339,7 @@ class RelayTest {
     private List<String> readAll(int partition) {
         List<String> values = new ArrayList<>();
         for (long offset = 0; ; ) {
-            var found = cluster.node(1).fetch(TOPIC, partition, offset);
+            var found = cluster.node(1).fetch(orders, partition, offset);
             assertFalse(found.hasProblem(), found::toString);
             if (found.getRecords().getRecordsCount() == 0) {
                 return values;
@@ -388,16 +351,6 @@ class RelayTest {
         }
     }
 
-    private int leaderOf(int partition) {
-        return cluster.node(1)
-                .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(TOPIC).build())
-                .getTopic()
-                .getPartitions(partition)
-                .getLeader()
-                .getBrokerId();
-    }
-
     /// What reaches a broker on the port for nodes is never passed on, whatever it asks for.
     @Test
     void noRequestIsPassedOnTwice() {
@@ -406,7 +359,7 @@ class RelayTest {
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
         try {
             var request = AppendRequest.newBuilder()
-                    .setTopic(TOPIC)
+                    .setTopic(orders)
                     .setPartition(1)
                     .setRouting(Routing.ROUTING_ANY)
                     .setRecords(TestNode.records("x"))

@@ -3,8 +3,10 @@ package io.weirlog.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Assigned;
@@ -34,30 +36,52 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Streams to one broker of three, over partitions that others lead: partition 0 of the topic is led by broker 1,
-/// partition 1 by broker 2, and partition 2 by broker 3.
+/// Calls and streams to one broker of three, over partitions that others lead: partition 0 of the topic is led by
+/// broker 1, partition 1 by broker 2, and partition 2 by broker 3.
 @Timeout(120)
 abstract class StreamRelay {
-    static final String TOPIC = "orders";
     static final int PARTITIONS = 3;
     static final Credit PLENTY =
             Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30).build();
 
+    @RegisterExtension
+    static final Shared<TestCluster> SHARED = Shared.cluster("relay", StreamRelay::startCluster);
+
+    private final List<StreamObserver<?>> streams = new ArrayList<>();
     TestCluster cluster;
+    /// The topic of this test.
+    String orders;
+
+    /// Leaders that come back do not get their partitions back: the test says who leads.
+    private static TestCluster startCluster(Path folder) {
+        return new TestCluster(folder, 3, 1)
+                .with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false")
+                .startAll();
+    }
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false");
-        cluster.start(1, 2, 3);
-        create(TOPIC);
+    void start(TestInfo test) {
+        cluster = SHARED.get();
+        orders = SHARED.name(test.getTestMethod().orElseThrow().getName());
+        create(orders);
+    }
+
+    /// A test that stops a node calls this first.
+    void useOwnCluster(Path folder) {
+        cluster = startCluster(folder);
+        create(orders);
     }
 
     @AfterEach
     void stop() {
-        cluster.close();
+        streams.forEach(stream -> stream.onError(Status.CANCELLED.asException()));
+        if (!cluster.equals(SHARED.get())) {
+            cluster.close();
+        }
     }
 
     void create(String topic) {
@@ -81,6 +105,7 @@ abstract class StreamRelay {
 
         Producing(int node) throws InterruptedException {
             requests = ProducerServiceGrpc.newStub(cluster.node(node).channel).produce(responses);
+            streams.add(requests);
             requests.onNext(ProduceRequest.newBuilder()
                     .setInitial(ProduceInitial.getDefaultInstance())
                     .build());
@@ -91,7 +116,7 @@ abstract class StreamRelay {
             requests.onNext(ProduceRequest.newBuilder()
                     .setAppend(ProduceAppend.newBuilder()
                             .setCorrelationId(id)
-                            .setTopic(TOPIC)
+                            .setTopic(orders)
                             .setPartition(partition)
                             .setRecords(TestNode.records(values)))
                     .build());
@@ -107,6 +132,7 @@ abstract class StreamRelay {
 
         Consuming(int node) {
             requests = ConsumerServiceGrpc.newStub(cluster.node(node).channel).consume(responses);
+            streams.add(requests);
         }
 
         Consuming begin(ConsumeInitial.Builder initial) throws InterruptedException {
@@ -152,10 +178,10 @@ abstract class StreamRelay {
         }
     }
 
-    static ConsumeInitial.Builder whole() {
+    ConsumeInitial.Builder whole() {
         return ConsumeInitial.newBuilder()
                 .setPartitions(ExplicitPartitions.newBuilder()
-                        .addPartitions(ExplicitPartition.newBuilder().setTopic(TOPIC)))
+                        .addPartitions(ExplicitPartition.newBuilder().setTopic(orders)))
                 .setCredit(PLENTY);
     }
 
@@ -166,7 +192,7 @@ abstract class StreamRelay {
     void write(int partition, String prefix, int count) {
         for (int i = 0; i < count; i++) {
             assertTrue(cluster.node(1)
-                    .append(TOPIC, partition, prefix + i)
+                    .append(orders, partition, prefix + i)
                     .getFirst()
                     .hasAppended());
         }
@@ -191,14 +217,14 @@ abstract class StreamRelay {
                 .build();
     }
 
-    static ExplicitPartition.Builder partition(int number) {
-        return ExplicitPartition.newBuilder().setTopic(TOPIC).setPartition(number);
+    ExplicitPartition.Builder partition(int number) {
+        return ExplicitPartition.newBuilder().setTopic(orders).setPartition(number);
     }
 
     int leaderOf(int partition) {
         return cluster.node(1)
                 .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(TOPIC).build())
+                .describeTopic(DescribeTopicRequest.newBuilder().setName(orders).build())
                 .getTopic()
                 .getPartitions(partition)
                 .getLeader()

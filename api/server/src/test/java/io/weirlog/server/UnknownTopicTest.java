@@ -13,6 +13,7 @@ import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ class UnknownTopicTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void aWrongNameIsToldAtOnceAndANewOneIsKnownEverywhere() {
         try (var cluster = new TestCluster(folder, NODES, 2)) {
             cluster.start(1, 2, 3);

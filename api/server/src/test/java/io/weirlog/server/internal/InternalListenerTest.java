@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class InternalListenerTest {
 
     /// Its kernel goes on taking bytes, so that only an answer of its own shows that it lives.
     @Test
+    @Tag("long")
     void aNodeThatAnswersNothingIsLetGo(@TempDir Path folder) throws Exception {
         var loopback = InetAddress.getLoopbackAddress();
         try (var listener = new InternalListener(

@@ -29,6 +29,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -164,6 +165,7 @@ class NodeConnectionsTest {
     /// Where nobody answers at all, as at the former address of a machine that has gone.
     @Test
     @Timeout(20)
+    @Tag("long")
     void anAddressThatLeadsNowhereIsGivenUpSoon() throws Exception {
         List<Socket> waiting = new ArrayList<>();
         try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members that come, go, stand still and start anew at random, on one coordinator that always answers: so it can be
@@ -144,6 +145,7 @@ class ClassicChurnTest {
     }
 
     @Test
+    @Tag("long")
     void rebalancesEndAndGroupsComeToRest() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             run(seed);

@@ -116,12 +116,13 @@ class ClassicOffsetsTest {
 
     @Test
     void offsetsExpireOnceTheLastMemberHasBeenGoneForLong() {
-        var week = GroupConfig.DEFAULT.offsetsRetentionMillis();
+        var bench = new ClassicBench(GroupBench.SHORT_RETENTION);
+        var retention = GroupBench.SHORT_RETENTION.offsetsRetentionMillis();
         bench.stable("a");
         bench.commit(Optional.of(ref("a", 1)), 0, 5);
-        bench.pass(2 * week, 1, "a");
+        bench.pass(2 * retention, 1, "a");
         bench.leave("a");
-        bench.machine.pass(week - 1);
+        bench.machine.pass(retention - 1);
         assertEquals(Map.of(0, 5L), bench.machine.committed());
         bench.machine.pass(3_600_000);
         assertEquals(List.of(), bench.machine.machine().records(), "nothing is left of the group");

@@ -17,6 +17,18 @@ import java.util.UUID;
 
 /// One machine with a clock that tests turn, and everything that it has written.
 final class GroupBench {
+    /// The defaults, but offsets are kept for six hours: a week of heartbeats takes seconds to compute.
+    static final GroupConfig SHORT_RETENTION = new GroupConfig(
+            GroupConfig.DEFAULT.groupsMax(),
+            GroupConfig.DEFAULT.membersMax(),
+            GroupConfig.DEFAULT.sessionMillisMin(),
+            GroupConfig.DEFAULT.sessionMillisMax(),
+            GroupConfig.DEFAULT.rebalanceMillisMax(),
+            GroupConfig.DEFAULT.heartbeatMillis(),
+            6 * 3_600_000L,
+            GroupConfig.DEFAULT.initialRebalanceMillis(),
+            GroupConfig.DEFAULT.blankGroupMillis());
+
     static final GroupId GROUP = new GroupId("g");
     static final TopicId ORDERS = new TopicId(new UUID(0, 1));
     static final TopicId BILLS = new TopicId(new UUID(0, 2));

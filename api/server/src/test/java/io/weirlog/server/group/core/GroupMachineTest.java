@@ -287,15 +287,16 @@ class GroupMachineTest {
 
     @Test
     void offsetsExpireOnceAGroupHasBeenEmptyForLong() {
-        var week = GroupConfig.DEFAULT.offsetsRetentionMillis();
+        var bench = new GroupBench(GroupBench.SHORT_RETENTION, 4);
+        var retention = GroupBench.SHORT_RETENTION.offsetsRetentionMillis();
         var a = bench.settle(bench.join("a"));
         bench.result(commit("a", a.epoch(), 1, 5));
-        for (long passed = 0; passed < 2 * week; passed += 9_000) {
+        for (long passed = 0; passed < 2 * retention; passed += 9_000) {
             bench.pass(9_000);
             bench.beat("a", a.epoch(), a.assigned());
         }
         bench.ask(GroupReply.Done.class, new GroupRequest.Leave(GROUP, a.member(), a.epoch()));
-        bench.pass(week - 1);
+        bench.pass(retention - 1);
         assertEquals(Map.of(1, 5L), bench.committed());
         bench.pass(3_600_000);
         assertEquals(Map.of(), bench.committed());
