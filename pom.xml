@@ -267,6 +267,8 @@
     <profile>
       <!-- ./check lint. It has a folder of its own, so that classes of a plain build do not count as checked. -->
       <id>lint</id>
+      <!-- The lint makes no jars, so none can be laid out. -->
+      <properties><mdep.skip>true</mdep.skip></properties>
       <build>
         <directory>${project.basedir}/target/lint</directory>
         <pluginManagement>
