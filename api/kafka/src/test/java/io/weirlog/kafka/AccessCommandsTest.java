@@ -23,6 +23,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.tools.AclCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ class AccessCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void makeAUserWhoMayWrite() throws Exception {
         var made = users("--alter", "--add-config", "SCRAM-SHA-256=[iterations=4096,password=secret]");
         assertTrue(made.contains("Completed updating config for user bob"), made);

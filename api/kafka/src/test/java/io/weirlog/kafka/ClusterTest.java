@@ -33,6 +33,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -150,6 +151,7 @@ class ClusterTest {
 
     /// An idempotent producer, which is Kafka's default, writes each record once.
     @Test
+    @Tag("long")
     void losesAndDoublesNothingWhenABrokerGoes() throws Exception {
         var partitions = IntStream.range(0, BROKERS)
                 .mapToObj(number -> new TopicPartition(TOPIC, number))

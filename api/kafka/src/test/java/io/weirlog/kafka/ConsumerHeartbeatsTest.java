@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
@@ -16,8 +17,9 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,26 +27,38 @@ import org.junit.jupiter.api.io.TempDir;
 /// Members whose coordinator assigns, as they are on the wire: they say only what has changed.
 @Timeout(60)
 class ConsumerHeartbeatsTest {
-    private static final String GROUP = "readers";
+    private static final AtomicInteger GROUPS = new AtomicInteger();
 
-    private Path folder;
-    private TestNode node;
+    private static TestNode common;
 
-    @BeforeEach
-    void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        node = KafkaSetup.in(folder).start();
+    private final String group = "readers-" + GROUPS.incrementAndGet();
+    private TestNode node = common;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        common = KafkaSetup.in(folder).start();
+        prepare(common);
+    }
+
+    private static void prepare(TestNode node) throws Exception {
         node.create(Samples.TOPIC, 2);
         node.create("another", 1);
         GroupSamples.make(node);
     }
 
     @AfterEach
-    void stop() {
-        node.close();
+    void stopOwnNode() {
+        if (!node.equals(common)) {
+            node.close();
+        }
     }
 
-    private static ConsumerGroupHeartbeatRequestData first(String member) {
+    @AfterAll
+    static void stop() {
+        common.close();
+    }
+
+    private ConsumerGroupHeartbeatRequestData first(String member) {
         return beat(member, 0)
                 .setRebalanceTimeoutMs(60_000)
                 .setSubscribedTopicNames(List.of(Samples.TOPIC))
@@ -52,9 +66,9 @@ class ConsumerHeartbeatsTest {
     }
 
     /// Says nothing but that the member is there.
-    private static ConsumerGroupHeartbeatRequestData beat(String member, int epoch) {
+    private ConsumerGroupHeartbeatRequestData beat(String member, int epoch) {
         return new ConsumerGroupHeartbeatRequestData()
-                .setGroupId(GROUP)
+                .setGroupId(group)
                 .setMemberId(member)
                 .setMemberEpoch(epoch);
     }
@@ -136,7 +150,9 @@ class ConsumerHeartbeatsTest {
 
     /// The next coordinator has heard nothing from the member yet.
     @Test
-    void goesOnAfterARestart() throws Exception {
+    void goesOnAfterARestart(@TempDir Path folder) throws Exception {
+        node = KafkaSetup.in(folder).start();
+        prepare(node);
         var one = ask(first("one"));
         node.close();
         node = KafkaSetup.in(folder).start();

@@ -14,10 +14,10 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The broker that coordinates a group goes while members read.
 @Timeout(180)
@@ -54,9 +54,18 @@ class CoordinatorChangeTest {
         return found.getLast();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"classic", "consumer"})
-    void noOffsetIsLost(String protocol, @TempDir Path folder) throws Exception {
+    @Test
+    void noOffsetOfAClassicGroupIsLost(@TempDir Path folder) throws Exception {
+        noOffsetIsLost("classic", folder);
+    }
+
+    @Test
+    @Tag("long")
+    void noOffsetIsLostWhileTheCoordinatorAssigns(@TempDir Path folder) throws Exception {
+        noOffsetIsLost("consumer", folder);
+    }
+
+    private static void noOffsetIsLost(String protocol, Path folder) throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 3).startAll()) {
             cluster.node(CONTROLLER).client().admin().createTopic(new NewTopic(TOPIC, PARTITIONS, 3, Map.of()));
             var coordinated = group(cluster.node(CONTROLLER));

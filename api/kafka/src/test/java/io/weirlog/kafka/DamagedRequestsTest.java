@@ -20,6 +20,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nothing.
 class DamagedRequestsTest {
     private static final int COUNT = Integer.getInteger("weirlog.fuzz.requests", 2_000);
+    private static final int QUICK_COUNT = 300;
     private static final int LAST = 123_456_789;
 
     private static TestNode node;
@@ -44,10 +46,20 @@ class DamagedRequestsTest {
 
     @Test
     void harmNobody() throws IOException {
+        sendDamaged(QUICK_COUNT);
+    }
+
+    @Test
+    @Tag("long")
+    void manyHarmNobody() throws IOException {
+        sendDamaged(COUNT);
+    }
+
+    private static void sendDamaged(int count) throws IOException {
         var seed = new Random().nextLong();
         var random = new Random(seed);
         var requests = requests();
-        for (var i = 0; i < COUNT; i++) {
+        for (var i = 0; i < count; i++) {
             var damaged = damage(requests.get(random.nextInt(requests.size())).clone(), random);
             try (var client = Wire.to(node)) {
                 client.send(Wire.framed(ByteBuffer.wrap(damaged)));

@@ -8,9 +8,8 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.StartAt;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordHeader;
-import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +23,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +34,10 @@ class DataPathTest {
     private static final int COUNT = 500;
     private static final long TIME = 1_700_000_000_000L;
 
-    private static TestNode node;
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = KafkaSetup.sharedNode();
+
+    private final TestNode node = SHARED.get();
 
     /// A record as both kinds of clients see it.
     private record Seen(long offset, String key, String value, long time, List<RecordHeader> headers) {
@@ -91,20 +91,10 @@ class DataPathTest {
     private static final List<Seen> ALL =
             IntStream.range(0, COUNT).mapToObj(Seen::of).toList();
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaSetup.in(folder).start();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void kafkasRecordsAreReadByAll(String codec) throws Exception {
-        var topic = "written-by-kafka-" + codec;
+        var topic = SHARED.name("written-by-kafka-" + codec);
         node.create(topic, 1);
         write(topic, Map.of("compression.type", codec, "linger.ms", 20));
         assertEquals(
@@ -113,7 +103,7 @@ class DataPathTest {
         assertEquals(ALL, readByGrpc(topic));
     }
 
-    private static void write(String topic, Map<String, Object> configs) throws Exception {
+    private void write(String topic, Map<String, Object> configs) throws Exception {
         try (var producer = KafkaClients.producer(node, configs)) {
             var sent = ALL.stream()
                     .map(record -> producer.send(record.forKafka(topic)))
@@ -124,7 +114,7 @@ class DataPathTest {
         }
     }
 
-    private static List<Seen> readByGrpc(String topic) {
+    private List<Seen> readByGrpc(String topic) {
         var found = new ArrayList<Seen>();
         var options = ConsumerOptions.builder()
                 .partition(topic, 0, StartAt.earliest())
@@ -142,7 +132,7 @@ class DataPathTest {
     @ParameterizedTest
     @EnumSource
     void recordsOfGrpcAreReadByKafka(Compression codec) {
-        var topic = "written-by-grpc-" + codec.name().toLowerCase(java.util.Locale.ROOT);
+        var topic = SHARED.name("written-by-grpc-" + codec.name().toLowerCase(java.util.Locale.ROOT));
         node.create(topic, 1);
         try (var producer = node.client()
                 .producer(ProducerOptions.builder().compression(codec).build())) {
@@ -159,7 +149,7 @@ class DataPathTest {
     @ParameterizedTest
     @ValueSource(strings = {"0", "1", "all"})
     void acknowledgesAsAskedFor(String acks) throws Exception {
-        var topic = "acks-" + acks;
+        var topic = SHARED.name("acks-" + acks);
         node.create(topic, 1);
         try (var producer =
                 KafkaClients.producer(node, Map.of("acks", acks, "enable.idempotence", false, "batch.size", 500))) {
@@ -174,9 +164,10 @@ class DataPathTest {
 
     @Test
     void findsOffsetsByTime() throws Exception {
-        node.create("times", 1);
-        write("times", Map.of());
-        var partition = new TopicPartition("times", 0);
+        var topic = SHARED.name("times");
+        node.create(topic, 1);
+        write(topic, Map.of());
+        var partition = new TopicPartition(topic, 0);
         try (var consumer = KafkaClients.consumer(node, Map.of())) {
             assertEquals(Map.of(partition, 0L), consumer.beginningOffsets(List.of(partition)));
             assertEquals(Map.of(partition, (long) COUNT), consumer.endOffsets(List.of(partition)));
@@ -191,15 +182,16 @@ class DataPathTest {
 
     @Test
     void findsTheRecordWithTheLatestTime() throws Exception {
-        node.create("unordered", 1);
+        var topic = SHARED.name("unordered");
+        node.create(topic, 1);
         try (var producer = KafkaClients.producer(node, Map.of());
                 var admin = Admin.create(
                         Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
             for (var time : List.of(TIME, TIME + 9, TIME + 3)) {
-                producer.send(new ProducerRecord<>("unordered", 0, time, "key", "value"))
+                producer.send(new ProducerRecord<>(topic, 0, time, "key", "value"))
                         .get();
             }
-            var partition = new TopicPartition("unordered", 0);
+            var partition = new TopicPartition(topic, 0);
             var found = admin.listOffsets(Map.of(partition, OffsetSpec.maxTimestamp()))
                     .partitionResult(partition)
                     .get();
@@ -211,12 +203,13 @@ class DataPathTest {
     /// All that there is lies on this broker.
     @Test
     void findsNothingInTieredStorage() throws Exception {
-        node.create("local", 1);
+        var topic = SHARED.name("local");
+        node.create(topic, 1);
         try (var producer = KafkaClients.producer(node, Map.of());
                 var admin = Admin.create(
                         Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
-            producer.send(new ProducerRecord<>("local", "value")).get();
-            var partition = new TopicPartition("local", 0);
+            producer.send(new ProducerRecord<>(topic, "value")).get();
+            var partition = new TopicPartition(topic, 0);
             for (var place : List.of(OffsetSpec.latestTiered(), OffsetSpec.earliestPendingUpload())) {
                 var found = admin.listOffsets(Map.of(partition, place)).partitionResult(partition);
                 assertEquals(-1, found.get().offset());
@@ -228,12 +221,13 @@ class DataPathTest {
 
     @Test
     void wakesReadersWhoWait() throws Exception {
-        node.create("waited-for", 1);
+        var topic = SHARED.name("waited-for");
+        node.create(topic, 1);
         try (var consumer = KafkaClients.consumer(node, Map.of("fetch.max.wait.ms", 20_000, "fetch.min.bytes", 1));
                 var producer = KafkaClients.producer(node, Map.of())) {
-            consumer.assign(List.of(new TopicPartition("waited-for", 0)));
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
             for (var number = 0; number < 20; number++) {
-                var _ = producer.send(Seen.of(number).forKafka("waited-for"));
+                var _ = producer.send(Seen.of(number).forKafka(topic));
                 assertEquals(
                         Seen.of(number), Seen.of(KafkaClients.poll(consumer, 1).getFirst()));
             }

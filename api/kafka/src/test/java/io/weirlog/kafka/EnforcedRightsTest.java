@@ -58,16 +58,24 @@ class EnforcedRightsTest {
                 ResourceType.valueOf(need.type().name()));
     }
 
+    private static List<AccessRule> without(List<AccessRule> rules, List<AccessRule> others) {
+        return rules.stream().filter(rule -> !others.contains(rule)).toList();
+    }
+
     @Test
     void whatTheTableNamesIsEnough() throws IOException {
         var access = node.client().admin().access();
+        List<AccessRule> granted = List.of();
         for (var one : RightsCase.all(node)) {
             var rules = KafkaSide.of(node).rights().find(one.api().key()).orElseThrow().needs().stream()
                     .map(EnforcedRightsTest::rule)
                     .toList();
-            access.alterRules(List.of(), rules, true);
+            // Each change is a write to the metadata log, and neighbouring cases often need the same rules.
+            if (!rules.equals(granted)) {
+                access.alterRules(without(granted, rules), without(rules, granted), true);
+                granted = rules;
+            }
             var errors = one.ask(node, token);
-            access.alterRules(rules, List.of(), true);
             assertFalse(RightsCase.isRefusal(errors), one + ": " + errors);
         }
     }

@@ -32,11 +32,10 @@ import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Looks after groups with Kafka's own client for administration.
 @Timeout(120)
@@ -115,9 +114,18 @@ class GroupAdministrationTest {
                 admin.deleteConsumerGroupOffsets("nobody", Set.of(FIRST)).all());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"classic", "consumer"})
-    void looksAfterLivingGroups(String protocol) throws Exception {
+    @Test
+    void looksAfterLivingClassicGroups() throws Exception {
+        looksAfterLivingGroups("classic");
+    }
+
+    @Test
+    @Tag("long")
+    void looksAfterLivingGroupsWhoseCoordinatorAssigns() throws Exception {
+        looksAfterLivingGroups("consumer");
+    }
+
+    private static void looksAfterLivingGroups(String protocol) throws Exception {
         var type = GroupType.parse(protocol);
         var living = "living-" + protocol;
         commit(living, 0, 0);

@@ -3,9 +3,8 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +14,10 @@ import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.consumer.RoundRobinAssignor;
 import org.apache.kafka.clients.consumer.StickyAssignor;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,7 +26,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GroupTest {
     private static final int PARTITIONS = 6;
 
-    private static TestNode node;
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = KafkaSetup.sharedNode();
+
+    private final TestNode node = SHARED.get();
 
     /// How partitions are assigned: by a member, or by the coordinator (KIP-848).
     enum Way {
@@ -47,31 +48,25 @@ class GroupTest {
         }
 
         Map<String, Object> configs() {
-            // Members hear of a rebalance with their next heartbeat. If the coordinator assigns, it says when that is.
-            return this == COORDINATOR
-                    ? Map.of(key, value, "auto.commit.interval.ms", 100)
-                    : Map.of(key, value, "auto.commit.interval.ms", 100, "heartbeat.interval.ms", 100);
+            return Map.of(key, value, "auto.commit.interval.ms", 100);
         }
     }
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaSetup.in(folder).start();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    private static List<String> write(String topic, int from, int to) {
+    private List<String> write(String topic, int from, int to) {
         return KafkaClients.write(node, topic, PARTITIONS, from, to);
     }
 
+    /// The coordinator's heartbeat interval is no setting, and each step waits for a heartbeat.
+    @Test
+    @Tag("long")
+    void membersComeAndGoWhileTheCoordinatorAssigns() {
+        membersComeAndGo(Way.COORDINATOR);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "COORDINATOR", mode = EnumSource.Mode.EXCLUDE)
     void membersComeAndGo(Way way) {
-        var topic = "shared-" + way;
+        var topic = SHARED.name("shared-" + way);
         node.create(topic, PARTITIONS);
         var written = new ArrayList<>(write(topic, 0, 300));
         try (var members = new Members(node, topic, way.configs())) {
@@ -98,10 +93,16 @@ class GroupTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aStaticMemberRestartsUnnoticedWhileTheCoordinatorAssigns() {
+        aStaticMemberRestartsUnnoticed(Way.COORDINATOR);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"RANGE", "COOPERATIVE_STICKY", "COORDINATOR"})
+    @EnumSource(names = {"RANGE", "COOPERATIVE_STICKY"})
     void aStaticMemberRestartsUnnoticed(Way way) {
-        var topic = "static-" + way;
+        var topic = SHARED.name("static-" + way);
         node.create(topic, PARTITIONS);
         try (var members = new Members(node, topic, way.configs())) {
             var one = members.add(topic, Map.of("group.instance.id", "one"));
@@ -120,38 +121,46 @@ class GroupTest {
     }
 
     @Test
+    @Tag("long")
+    void patternsFindTopicsThatComeLaterWhileTheCoordinatorAssigns() {
+        findTopicsThatComeLater(Way.COORDINATOR);
+    }
+
+    @Test
     void patternsFindTopicsThatComeLater() {
-        for (var way : List.of(Way.RANGE, Way.COORDINATOR)) {
-            var prefix = "found-" + way + "-";
-            node.create(prefix + "first", PARTITIONS);
-            var configs = Map.<String, Object>of("metadata.max.age.ms", 200);
-            try (var members = new Members(node, prefix, way.configs())) {
-                var member = members.add(configs);
-                member.consumer.subscribe(Pattern.compile(prefix + ".*"), member);
-                members.until(
-                        "the first is found", () -> member.consumer.assignment().size() == PARTITIONS);
-                node.create(prefix + "second", PARTITIONS);
-                members.until(
-                        "the second is found",
-                        () -> member.consumer.assignment().size() == 2 * PARTITIONS);
-            }
+        findTopicsThatComeLater(Way.RANGE);
+    }
+
+    private void findTopicsThatComeLater(Way way) {
+        var prefix = SHARED.name("found-" + way + "-");
+        node.create(prefix + "first", PARTITIONS);
+        var configs = Map.<String, Object>of("metadata.max.age.ms", 200);
+        try (var members = new Members(node, prefix, way.configs())) {
+            var member = members.add(configs);
+            member.consumer.subscribe(Pattern.compile(prefix + ".*"), member);
+            members.until(
+                    "the first is found", () -> member.consumer.assignment().size() == PARTITIONS);
+            node.create(prefix + "second", PARTITIONS);
+            members.until(
+                    "the second is found",
+                    () -> member.consumer.assignment().size() == 2 * PARTITIONS);
         }
     }
 
     /// The coordinator matches it.
     @Test
     void aPatternOfTheCoordinators() {
-        node.create("matched-1", PARTITIONS);
-        try (var members = new Members(node, "matching", Way.COORDINATOR.configs())) {
+        node.create(SHARED.name("matched-1"), PARTITIONS);
+        try (var members = new Members(node, SHARED.name("matching"), Way.COORDINATOR.configs())) {
             var member = members.add(Map.of());
-            member.consumer.subscribe(new SubscriptionPattern("matched-[0-9]"), member);
+            member.consumer.subscribe(new SubscriptionPattern(SHARED.name("matched-[0-9]")), member);
             members.until(
                     "the first is found", () -> member.consumer.assignment().size() == PARTITIONS);
-            node.create("matched-2", PARTITIONS);
+            node.create(SHARED.name("matched-2"), PARTITIONS);
             members.until(
                     "the second is found", () -> member.consumer.assignment().size() == 2 * PARTITIONS);
             assertTrue(member.consumer.assignment().stream()
-                    .allMatch(partition -> partition.topic().startsWith("matched-")));
+                    .allMatch(partition -> partition.topic().startsWith(SHARED.name("matched-"))));
         }
     }
 }

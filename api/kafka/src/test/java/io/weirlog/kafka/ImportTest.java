@@ -26,6 +26,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -117,6 +118,7 @@ class ImportTest {
 
     /// Batches under way when the leader goes are sent to the next one, whatever became of them.
     @Test
+    @Tag("long")
     void anImportOutlivesItsLeaders() throws Exception {
         var partition = importing("moving");
         var client = cluster.node(1).client();

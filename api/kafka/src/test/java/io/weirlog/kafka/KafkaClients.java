@@ -42,7 +42,8 @@ final class KafkaClients {
     }
 
     static Consumer<String, String> consumer(TestNode node, Map<String, Object> configs) {
-        var all = new HashMap<String, Object>(Map.of("auto.offset.reset", "earliest"));
+        // A consumer waits for its fetch in flight before it closes, or fetches from a new partition.
+        var all = new HashMap<String, Object>(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 100));
         all.putAll(configs);
         all.put("bootstrap.servers", KafkaSide.of(node).address());
         return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());

@@ -33,6 +33,10 @@ final class Members implements AutoCloseable {
         this.node = node;
         this.configs = new HashMap<>(configs);
         this.configs.put("group.id", group);
+        // Members hear of a rebalance with their next heartbeat. If the coordinator assigns, it sets the interval.
+        if (!"consumer".equals(configs.get("group.protocol"))) {
+            this.configs.putIfAbsent("heartbeat.interval.ms", 100);
+        }
     }
 
     /// One consumer, and what has become of it.

@@ -8,47 +8,37 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// One group, and members that speak different protocols: one after the other, and at the same time.
 @Timeout(120)
 class MixedGroupsTest {
-    private static TestNode node;
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = KafkaSetup.sharedNode();
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaSetup.in(folder).start();
-    }
+    private final TestNode node = SHARED.get();
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    private static List<String> write(String topic, int from, int to) {
+    private List<String> write(String topic, int from, int to) {
         return KafkaClients.write(node, topic, 1, from, to);
     }
 
-    private static GroupConsumer grpc(String group) {
+    private GroupConsumer grpc(String group) {
         return node.client()
                 .groupConsumer(GroupOptions.builder(group).topic(group).build());
     }
 
-    private static List<String> readByGrpc(String group, int count) {
+    private List<String> readByGrpc(String group, int count) {
         var found = new ArrayList<String>();
         try (var consumer = grpc(group)) {
             while (found.size() < count) {
@@ -58,7 +48,7 @@ class MixedGroupsTest {
         return found;
     }
 
-    private static List<String> readByKafka(String group, String protocol, int count) {
+    private List<String> readByKafka(String group, String protocol, int count) {
         try (var members = new Members(node, group, Map.of("group.protocol", protocol))) {
             var member = members.add(group, Map.of());
             members.until("all is read", () -> member.records.size() >= count);
@@ -69,7 +59,7 @@ class MixedGroupsTest {
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void eachGoesOnWhereTheOtherEnded(String protocol) {
-        var group = "in-turns-" + protocol;
+        var group = SHARED.name("in-turns-" + protocol);
         node.create(group, 1);
         assertEquals(write(group, 0, 10), readByGrpc(group, 10));
         assertEquals(write(group, 10, 30), readByKafka(group, protocol, 20));
@@ -79,7 +69,7 @@ class MixedGroupsTest {
 
     @Test
     void classicMembersKeepOthersOut() {
-        var group = "of-kafka";
+        var group = SHARED.name("of-kafka");
         node.create(group, 1);
         try (var members = new Members(node, group, Map.of())) {
             members.add(group, Map.of());
@@ -100,7 +90,7 @@ class MixedGroupsTest {
 
     @Test
     void othersKeepClassicMembersOut() {
-        var group = "of-grpc";
+        var group = SHARED.name("of-grpc");
         node.create(group, 1);
         write(group, 0, 1);
         try (var first = grpc(group);
@@ -114,7 +104,7 @@ class MixedGroupsTest {
     /// In both protocols the coordinator assigns.
     @Test
     void membersOfTheNewProtocolShareWithThoseOfGrpc() {
-        var group = "of-both";
+        var group = SHARED.name("of-both");
         node.create(group, 4);
         try (var other = grpc(group);
                 var members = new Members(node, group, Map.of("group.protocol", "consumer"))) {

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -91,7 +92,8 @@ class QuotaTest {
         }
         limit("member", QuotaKey.BYTES_READ_PER_SECOND, 100);
         var configs = Map.<String, Object>of("client.id", "member", "group.id", "slow", "heartbeat.interval.ms", "50");
-        try (var consumer = KafkaClients.consumer(node, configs)) {
+        var consumer = KafkaClients.consumer(node, configs);
+        try {
             consumer.subscribe(List.of("slow"));
             assertEquals(1, KafkaClients.poll(consumer, 1).size());
             assertTrue(longest("fetch-throttle-time-max", consumer.metrics()) > 600_000);
@@ -106,6 +108,9 @@ class QuotaTest {
                     node.client().groups().committed("slow").values().stream()
                             .map(GroupPosition::nextOffset)
                             .toList());
+        } finally {
+            // By default it waits 30 seconds to close its fetch session over the throttled connection.
+            consumer.close(CloseOptions.timeout(Duration.ofMillis(200)));
         }
     }
 

@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,34 +18,25 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Kafka's own transactional producer, and consumers of committed records.
 @Timeout(120)
 class TransactionTest {
-    private static TestNode node;
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = KafkaSetup.sharedNode();
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaSetup.in(folder).start();
-    }
+    private final TestNode node = SHARED.get();
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    private static Producer<String, String> producer(String transactionalId) {
+    private Producer<String, String> producer(String transactionalId) {
         var producer = KafkaClients.producer(node, Map.of("transactional.id", transactionalId));
         producer.initTransactions();
         return producer;
     }
 
-    private static Consumer<String, String> reader(String topic) {
+    private Consumer<String, String> reader(String topic) {
         var consumer = KafkaClients.consumer(node, Map.of("isolation.level", "read_committed"));
         consumer.assign(List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1)));
         return consumer;
@@ -66,16 +56,17 @@ class TransactionTest {
 
     @Test
     void readersSeeWhatIsCommittedAndNothingElse() {
-        node.create("outcomes", 2);
-        try (var producer = producer("outcomes");
-                var reader = reader("outcomes")) {
+        var topic = SHARED.name("outcomes");
+        node.create(topic, 2);
+        try (var producer = producer(topic);
+                var reader = reader(topic)) {
             for (var round = 0; round < 5; round++) {
                 producer.beginTransaction();
-                write(producer, "outcomes", "aborted " + round);
+                write(producer, topic, "aborted " + round);
                 producer.abortTransaction();
                 producer.beginTransaction();
-                write(producer, "outcomes", "committed " + round);
-                var partition = new TopicPartition("outcomes", 0);
+                write(producer, topic, "committed " + round);
+                var partition = new TopicPartition(topic, 0);
                 var stable = reader.endOffsets(List.of(partition)).get(partition);
                 producer.commitTransaction();
                 assertEquals(List.of("committed " + round, "committed " + round), values(KafkaClients.poll(reader, 2)));
@@ -87,12 +78,13 @@ class TransactionTest {
 
     @Test
     void offsetsAreCommittedWithTheRecords() {
-        node.create("counted", 2);
-        var read = new TopicPartition("counted", 0);
-        try (var producer = producer("counters");
-                var consumer = KafkaClients.consumer(node, Map.of("group.id", "counters"))) {
+        var topic = SHARED.name("counted");
+        node.create(topic, 2);
+        var read = new TopicPartition(topic, 0);
+        try (var producer = producer(SHARED.name("counters"));
+                var consumer = KafkaClients.consumer(node, Map.of("group.id", SHARED.name("counters")))) {
             producer.beginTransaction();
-            write(producer, "counted", "first");
+            write(producer, topic, "first");
             producer.sendOffsetsToTransaction(Map.of(read, new OffsetAndMetadata(3)), consumer.groupMetadata());
             producer.commitTransaction();
             assertEquals(Map.of(read, new OffsetAndMetadata(3)), consumer.committed(Set.of(read)));
@@ -100,7 +92,7 @@ class TransactionTest {
             producer.beginTransaction();
             producer.sendOffsetsToTransaction(Map.of(read, new OffsetAndMetadata(4)), consumer.groupMetadata());
             // The transaction may yet change this offset, and nobody else's.
-            var nowhere = new TopicPartition("nowhere", 0);
+            var nowhere = new TopicPartition(SHARED.name("nowhere"), 0);
             assertNull(consumer.committed(Set.of(nowhere)).get(nowhere));
             assertThrows(TimeoutException.class, () -> consumer.committed(Set.of(read), Duration.ofMillis(500)));
             producer.abortTransaction();
@@ -110,14 +102,15 @@ class TransactionTest {
 
     @Test
     void aSecondInstanceEndsTheFirst() {
-        node.create("fenced", 2);
-        try (var first = producer("instance");
-                var reader = reader("fenced")) {
+        var topic = SHARED.name("fenced");
+        node.create(topic, 2);
+        try (var first = producer(SHARED.name("instance"));
+                var reader = reader(topic)) {
             first.beginTransaction();
-            write(first, "fenced", "of the first");
-            try (var second = producer("instance")) {
+            write(first, topic, "of the first");
+            try (var second = producer(SHARED.name("instance"))) {
                 second.beginTransaction();
-                write(second, "fenced", "of the second");
+                write(second, topic, "of the second");
                 second.commitTransaction();
             }
             assertThrows(ProducerFencedException.class, first::commitTransaction);

@@ -7,6 +7,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.Producer;
 import io.weirlog.junit.WeirlogExtension;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,6 +25,7 @@ class ShopTest {
     static class Shop {}
 
     @Test
+    @Tag("long")
     void anOrderPassesThroughBothKindsOfClients() {
         for (var topic : List.of("orders", "parcels", "mails")) {
             broker.client().admin().createTopic(NewTopic.named(topic));

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -65,6 +66,7 @@ class EmbeddedBrokerTest {
 
     /// There the classes are loaded first, which takes most of the time.
     @Test
+    @Tag("long")
     void startsInAFreshProcess() throws Exception {
         var started = startInProcess(Path.of(System.getProperty("java.home"), "bin/java"));
         assertEquals(0, started.exitCode(), started.output());
