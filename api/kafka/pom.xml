@@ -12,7 +12,7 @@
   <artifactId>weirlog-kafka</artifactId>
   <name>Weirlog :: api :: kafka</name>
 
-  <properties><weirlog.test.forks>3</weirlog.test.forks></properties>
+  <properties><weirlog.test.forks>2</weirlog.test.forks></properties>
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId></dependency>
