@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Needs(Tool.PROMETHEUS)
 @Tag("long")
+@Tag("side-by-side")
 class ClusterAlertsTest implements Watched {
     private static final int NODES = 3;
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Needs({Tool.MOUNTS, Tool.PROMETHEUS})
 @Tag("long")
+@Tag("side-by-side")
 class DiskAlertsTest implements Watched {
     private static final int NODE = 1;
 

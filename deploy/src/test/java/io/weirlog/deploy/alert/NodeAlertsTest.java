@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Needs(Tool.PROMETHEUS)
 @Tag("long")
+@Tag("side-by-side")
 class NodeAlertsTest implements Watched {
     private static final int NODE = 1;
     private static final int TRIES = 20;

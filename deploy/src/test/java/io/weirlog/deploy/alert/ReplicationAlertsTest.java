@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Needs(Tool.PROMETHEUS)
 @Tag("long")
+@Tag("side-by-side")
 class ReplicationAlertsTest implements Watched {
     private static final int NODES = 3;
     private static final int PARTITIONS = 60;

@@ -2,6 +2,7 @@ package io.weirlog.deploy.alert;
 
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.cluster.ServerProcesses;
 import java.nio.file.Path;
@@ -11,16 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /// Nodes on addresses of the loopback network that no other cluster of the tests has, and a Prometheus that watches
 /// them.
 final class WatchedCluster implements AutoCloseable {
     private static final int HTTP_PORT = 7180;
-    private static final AtomicInteger MADE = new AtomicInteger();
 
-    private final int network = MADE.incrementAndGet();
+    private final int network = Networks.claim();
     private final int count;
     private final Map<Integer, List<String>> prefixes = new HashMap<>();
     private final Set<Integer> changed = new TreeSet<>();
@@ -45,7 +44,7 @@ final class WatchedCluster implements AutoCloseable {
     }
 
     private String host(int id) {
-        return "127." + (100 + network) + "." + ProcessHandle.current().pid() % 250 + "." + id;
+        return "127.100." + network + "." + id;
     }
 
     List<String> targets() {

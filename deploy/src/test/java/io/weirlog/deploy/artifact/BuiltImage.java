@@ -4,14 +4,11 @@ import com.google.gson.JsonObject;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /// The image as `deploy/image/build` makes it.
 final class BuiltImage {
     /// What it is called once it is loaded.
     static final String NAME = "weirlog:" + Settings.version();
-
-    private static Optional<BuiltImage> built = Optional.empty();
 
     final Path archive;
     final String said;
@@ -21,16 +18,11 @@ final class BuiltImage {
         this.said = said;
     }
 
-    /// The image where `deploy/image/build` puts it by itself. It is made once for all tests of a run.
-    static synchronized BuiltImage get() throws InterruptedException {
-        if (built.isEmpty()) {
-            var archive = Repository.ROOT.resolve("deploy/target/image/weirlog-" + Settings.version() + ".oci.tar");
-            try (var run = Bundle.script("deploy/image/build", archive)) {
-                built = Optional.of(new BuiltImage(
-                        archive, run.success(Bundle.BUILD_SECONDS).getLast()));
-            }
-        }
-        return built.get();
+    /// The image where `deploy/image/build` puts it by itself. It is made once for all tests of a build.
+    static BuiltImage get() throws InterruptedException {
+        var archive = Repository.ROOT.resolve("deploy/target/image/weirlog-" + Settings.version() + ".oci.tar");
+        var said = Bundle.makeOnce("image", () -> Bundle.script("deploy/image/build", archive));
+        return new BuiltImage(archive, said.getLast());
     }
 
     /// Unpacks the archive.

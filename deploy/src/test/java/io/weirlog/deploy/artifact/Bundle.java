@@ -2,15 +2,18 @@ package io.weirlog.deploy.artifact;
 
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 
 /// Weirlog with a runtime of its own: image and archive are made of the same one, because making it takes long.
 final class Bundle {
     /// Other tests run beside the build.
     static final long BUILD_SECONDS = 400;
-
-    private static Optional<Path> built = Optional.empty();
 
     private Bundle() {}
 
@@ -21,15 +24,32 @@ final class Bundle {
         return Run.of(builder);
     }
 
-    private static synchronized Path folder() throws InterruptedException {
-        if (built.isEmpty()) {
-            var folder = Repository.ROOT.resolve("deploy/target/bundle");
-            try (var run = Run.shell(
-                    "rm -rf deploy/target/bundle && deploy/bundle/build deploy/target/bundle", Repository.ROOT)) {
-                run.success(BUILD_SECONDS);
+    private static Path folder() throws InterruptedException {
+        var build = "rm -rf deploy/target/bundle && deploy/bundle/build deploy/target/bundle";
+        makeOnce("bundle", () -> Run.shell(build, Repository.ROOT));
+        return Repository.ROOT.resolve("deploy/target/bundle");
+    }
+
+    @FunctionalInterface
+    interface Maker {
+        Run start() throws InterruptedException;
+    }
+
+    /// Runs a program once for each build of Weirlog, however many JVMs ask, and returns its output. The output is kept
+    /// in `deploy/target/weirlog`, which the next build removes.
+    static synchronized List<String> makeOnce(String name, Maker maker) throws InterruptedException {
+        var made = Repository.ROOT.resolve("deploy/target/weirlog/" + name + ".made");
+        var lock = Repository.ROOT.resolve("deploy/target/" + name + ".lock");
+        try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                var _ = channel.lock()) {
+            if (!Files.exists(made)) {
+                try (var run = maker.start()) {
+                    Files.write(made, run.success(BUILD_SECONDS));
+                }
             }
-            built = Optional.of(folder);
+            return Files.readAllLines(made);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return built.get();
     }
 }

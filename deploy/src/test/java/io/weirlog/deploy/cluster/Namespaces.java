@@ -1,17 +1,15 @@
 package io.weirlog.deploy.cluster;
 
+import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Run;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /// Hosts on one machine: network namespaces on a bridge, made for a test and gone with it. The test's own process is on
 /// the bridge too. Host N has the address `10.77.<net>.<10 + N>`.
 public final class Namespaces implements AutoCloseable {
-    private static final AtomicInteger MADE = new AtomicInteger();
-
     private final int net;
     private final int hosts;
     private final String bridge;
@@ -23,7 +21,7 @@ public final class Namespaces implements AutoCloseable {
     }
 
     public static Namespaces create(int hosts) {
-        var namespaces = new Namespaces((int) ((ProcessHandle.current().pid() + MADE.getAndIncrement()) % 250), hosts);
+        var namespaces = new Namespaces(Networks.claim(), hosts);
         namespaces.close();
         namespaces.build();
         return namespaces;

@@ -3,6 +3,7 @@ package io.weirlog.deploy.kafka;
 import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
 import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
@@ -20,12 +21,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// A worker of Kafka Connect in distributed mode keeps its connectors, their places and their states in topics.
 /// It copies a file into a topic and from there into another file, and goes on after a restart or a death.
 @Tag("side-by-side")
 @Needs(Tool.KAFKA_JARS)
 @ExtendWith(SharedNodes.class)
+@ResourceLock(value = SharedNodes.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 class ConnectTest {
     private static final int HALF = 1_000;
@@ -69,20 +73,24 @@ class ConnectTest {
         var topic = "numbered-lines";
         nodes.create(topic, PARTITIONS);
         var input = Files.createFile(folder.resolve("input"));
-        var connect = new ConnectWorker(nodes, folder, "exact-workers", ConnectWorker.EXACTLY_ONCE);
         try (var lines = NumberedLines.start(input)) {
-            try (var worker = connect.start()) {
-                connect.configureExactSource(worker, input, topic);
+            // The first worker commits only when its task stops, so the kill cannot miss the second transaction.
+            var first = new ConnectWorker(
+                    nodes, folder, "exact-workers", ConnectWorker.EXACTLY_ONCE + "offset.flush.interval.ms=3600000");
+            try (var worker = first.start()) {
+                first.configureExactSource(worker, input, topic);
+                Programs.awaitWhileAlive(worker, () -> ends(topic, READ_UNCOMMITTED) > 0);
+                first.restartSourceTask(worker);
                 Programs.awaitWhileAlive(worker, () -> ends(topic, READ_COMMITTED) > 0);
                 // The committed transaction looks open until each partition has its marker. Records beyond these
-                // markers belong to a later transaction.
+                // markers belong to the second transaction.
                 var withMarkers = ends(topic, READ_UNCOMMITTED) + PARTITIONS;
-                Programs.killWhen(
-                        worker,
-                        () -> ends(topic, READ_UNCOMMITTED) > Math.max(withMarkers, ends(topic, READ_COMMITTED)));
+                Programs.awaitWhileAlive(worker, () -> ends(topic, READ_UNCOMMITTED) > withMarkers);
+                worker.kill();
             }
             var open = ends(topic, READ_UNCOMMITTED) - ends(topic, READ_COMMITTED);
-            try (var worker = connect.start()) {
+            assertTrue(open > 0, "the kill has missed the open transaction");
+            try (var worker = new ConnectWorker(nodes, folder, "exact-workers", ConnectWorker.EXACTLY_ONCE).start()) {
                 var count = lines.finish();
                 nodes.assertEachOnce(topic, PARTITIONS, count, worker::output);
                 System.out.println(count + " lines, each once; " + open + " were in the open transaction");

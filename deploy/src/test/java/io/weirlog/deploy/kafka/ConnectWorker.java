@@ -1,15 +1,21 @@
 package io.weirlog.deploy.kafka;
 
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.weirlog.deploy.Run;
 import io.weirlog.testing.FreePorts;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 
 /// The only worker of a cluster of Kafka Connect in distributed mode. It can be started several times.
 final class ConnectWorker {
@@ -20,8 +26,25 @@ final class ConnectWorker {
         offset.flush.interval.ms=1000
         """;
 
+    /// Well below the time that [#awaitSuccess] waits, so that a request without an answer is repeated.
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
+
+    /// Errors, and how far the worker has come.
+    private static final String LOGGING = """
+        appender.out.type=Console
+        appender.out.name=out
+        appender.out.layout.type=PatternLayout
+        appender.out.layout.pattern=%d{HH:mm:ss.SSS} %level %msg%n
+        rootLogger=ERROR, out
+        logger.start=INFO
+        logger.start.name=org.apache.kafka.connect.runtime.Connect
+        logger.herder=INFO
+        logger.herder.name=org.apache.kafka.connect.runtime.distributed.DistributedHerder
+        """;
+
     private final int port = FreePorts.next();
     private final Path properties;
+    private final String classPath;
 
     /// @param group the name of the workers' group, with which the names of their topics begin
     /// @param settings more lines for the worker's properties
@@ -41,13 +64,25 @@ final class ConnectWorker {
             status.storage.topic=%3$s-status
             status.storage.partitions=3
             plugin.discovery=service_load
+            task.shutdown.graceful.timeout.ms=30000
             """.formatted(nodes.bootstrap(), port, group);
         this.properties = Files.writeString(folder.resolve("worker.properties"), common + settings);
+        Files.writeString(folder.resolve("log4j2.properties"), LOGGING);
+        this.classPath = folder + File.pathSeparator + Programs.CURRENT;
     }
 
-    Run start() {
-        return Programs.java(
-                Programs.CURRENT, "org.apache.kafka.connect.cli.ConnectDistributed", properties.toString());
+    /// Returns once the worker has read its topics and joined its group.
+    Run start() throws InterruptedException {
+        var worker = Programs.java(classPath, "org.apache.kafka.connect.cli.ConnectDistributed", properties.toString());
+        try {
+            // Its port opens long before that, and requests would only slow the start down.
+            worker.line(line -> line.endsWith("Kafka Connect started"));
+            awaitSuccess(worker, request("/health").GET());
+        } catch (InterruptedException | AssertionError e) {
+            worker.close();
+            throw e;
+        }
+        return worker;
     }
 
     /// Makes the connector `source`, which writes the lines of a file to all partitions in turn. Each of its
@@ -67,21 +102,39 @@ final class ConnectWorker {
             """.formatted(file, topic));
     }
 
-    /// Makes a connector over the worker's HTTP port, once it is there.
+    /// Makes a connector over the worker's HTTP port.
     void configure(Run worker, String connector, String config) throws InterruptedException {
-        var uri = URI.create("http://127.0.0.1:" + port + "/connectors/" + connector + "/config");
-        var request = HttpRequest.newBuilder(uri)
-                .timeout(Duration.ofSeconds(60))
-                .header("Content-Type", "application/json")
-                .PUT(HttpRequest.BodyPublishers.ofString(config))
-                .build();
+        awaitSuccess(worker, request("/connectors/" + connector + "/config").PUT(BodyPublishers.ofString(config)));
+    }
+
+    /// The task commits its open transaction when it stops.
+    void restartSourceTask(Run worker) throws InterruptedException {
+        awaitSuccess(worker, request("/connectors/source/tasks/0/restart").POST(BodyPublishers.noBody()));
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(ANSWER_TIMEOUT)
+                .header("Content-Type", "application/json");
+    }
+
+    private static void awaitSuccess(Run worker, HttpRequest.Builder builder) throws InterruptedException {
+        var request = builder.build();
+        var failures = new LinkedHashSet<String>();
         try (var client = HttpClient.newHttpClient()) {
-            Programs.awaitWhileAlive(worker, () -> {
+            await(() -> request + " got only " + failures + "\n" + worker.output(), () -> {
+                assertTrue(worker.isAlive(), worker::output);
                 try {
-                    return client.send(request, BodyHandlers.ofString()).statusCode() / 100 == 2;
+                    var response = client.send(request, BodyHandlers.ofString());
+                    if (response.statusCode() / 100 == 2) {
+                        return true;
+                    }
+                    failures.add(response.statusCode() + " " + response.body());
                 } catch (IOException e) {
-                    return false;
+                    failures.add(e.toString());
                 }
+                return false;
             });
         }
     }

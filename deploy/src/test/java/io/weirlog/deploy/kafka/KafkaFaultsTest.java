@@ -36,7 +36,7 @@ class KafkaFaultsTest {
     @Test
     void nothingIsLostDoubledOrReordered(@TempDir Path folder) throws Exception {
         var history = new History();
-        try (var nodes = KafkaNodes.start(folder, "127.77")) {
+        try (var nodes = KafkaNodes.start(folder)) {
             nodes.create(TOPIC, PARTITIONS);
             try (var classic = NotedGroup.start(nodes.bootstrap(), "classic", MEMBERS, TOPIC, history);
                     var consumer = NotedGroup.start(nodes.bootstrap(), "consumer", MEMBERS, TOPIC, history);

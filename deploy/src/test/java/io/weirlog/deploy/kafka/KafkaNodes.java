@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.cluster.ServerProcesses;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,9 +49,8 @@ final class KafkaNodes implements AutoCloseable {
         this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap()));
     }
 
-    /// @param first the first two numbers of the addresses, such as `127.76`, for which nobody else has a use
-    static KafkaNodes start(Path folder, String first) throws InterruptedException {
-        var network = first + "." + ProcessHandle.current().pid() % 250;
+    static KafkaNodes start(Path folder) throws InterruptedException {
+        var network = "127.76." + Networks.claim();
         return start(folder, id -> network + "." + id, _ -> List.of());
     }
 

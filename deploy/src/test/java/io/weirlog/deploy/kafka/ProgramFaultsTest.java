@@ -37,8 +37,9 @@ class ProgramFaultsTest {
 
     @Test
     void nothingIsLostOrDoubled() throws Exception {
-        try (var nodes = KafkaNodes.start(folder, "127.78")) {
+        try (var nodes = KafkaNodes.start(folder)) {
             var connect = new ConnectWorker(nodes, folder, WORKERS, ConnectWorker.EXACTLY_ONCE);
+            // The worker starts alone: beside six other programs that start, it gets too little processor time.
             try (var worker = connect.start();
                     var ofConnect = RoundTrip.ofWorker(nodes, folder, "connect", "connect-sink", worker);
                     var ofConsole = console(nodes);

@@ -12,11 +12,14 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /// Gives tests that ask for [KafkaNodes] the same ones. The first that runs starts them; they end with the run.
 final class SharedNodes implements ParameterResolver {
+    /// A test that kills a node takes this `@ResourceLock` alone. All others take it for reading.
+    static final String LOCK = "the shared nodes";
+
     private record Started(Path folder, KafkaNodes nodes) implements AutoCloseable {
         static Started now() {
             try {
                 var folder = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "kafka");
-                return new Started(folder, KafkaNodes.start(folder, "127.76"));
+                return new Started(folder, KafkaNodes.start(folder));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             } catch (InterruptedException e) {
