@@ -24,6 +24,7 @@ class ConsoleTest {
     /// The pictures that it takes are those of the documentation: `-Dweirlog.screenshots=true` puts them there.
     @Test
     @Needs(Tool.BROWSER)
+    @Tag("long")
     void everyPageAndActionWorks(@TempDir Path folder) throws Exception {
         var pictures = folder.resolve("pictures");
         var data = folder.resolve("data").toString();
@@ -56,10 +57,8 @@ class ConsoleTest {
     }
 
     /// A member of a group, for pages that show such.
-    private static Run reader(String brokers) throws InterruptedException {
-        try (var created = Run.weirlog("topic", "create", "invoices", "-p", "3", "-b", brokers)) {
-            var _ = created.success();
-        }
+    private static Run reader(String brokers) {
+        Command.run("topic", "create", "invoices", "-p", "3", "-b", brokers).success();
         return Run.weirlog("consume", "invoices", "--group", "billing", "--follow", "-b", brokers);
     }
 

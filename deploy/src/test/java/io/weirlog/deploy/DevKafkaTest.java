@@ -57,6 +57,7 @@ class DevKafkaTest {
     }
 
     @Test
+    @Tag("long")
     void eachOfSeveralNodesHasAPort() throws Exception {
         try (var cluster = start("--nodes", "3", "--kafka", Integer.toString(FreePorts.next()))) {
             var addresses = cluster.line(line -> line.startsWith(KAFKA)).substring(KAFKA.length());
@@ -66,6 +67,7 @@ class DevKafkaTest {
     }
 
     @Test
+    @Tag("long")
     void withoutTheFlagNothingIsSaidOfIt() throws Exception {
         try (var node = start()) {
             node.line(line -> line.startsWith("ready "));

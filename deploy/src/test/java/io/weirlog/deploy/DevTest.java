@@ -6,51 +6,61 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that cannot start says so in one line and ends, and leaves the one that runs alone.
 @Tag("side-by-side")
+@Tag("long")
 class DevTest {
     @TempDir
     private Path folder;
 
+    @TempDir
+    private static Path data;
+
+    private static DevNode node;
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        node = DevNode.start(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
     @Test
     void aFolderInUseIsRefused() throws Exception {
-        var data = folder.resolve("data");
-        try (var node = DevNode.start(data)) {
-            assertRefused(data.toString(), "dev", "--data-dir", data.toString(), "--port", "0");
-            assertRefused(data.toString(), "quickstart", "--data-dir", data.toString());
-            assertServes(node);
-        }
+        assertRefused(data.toString(), "dev", "--data-dir", data.toString(), "--port", "0");
+        assertRefused(data.toString(), "quickstart", "--data-dir", data.toString());
+        assertServes();
     }
 
     @Test
     void aPortInUseIsRefused() throws Exception {
-        try (var node = DevNode.start(folder.resolve("one"))) {
-            var port = node.address.substring(node.address.indexOf(':') + 1);
-            assertRefused(port, "dev", "--data-dir", folder.resolve("two").toString(), "--port", port);
-            assertServes(node);
-        }
+        var port = node.address.substring(node.address.indexOf(':') + 1);
+        assertRefused(port, "dev", "--data-dir", folder.resolve("two").toString(), "--port", port);
+        assertServes();
     }
 
     @Test
     void aPortInUseForKafkasClientsIsRefused() throws Exception {
-        try (var node = DevNode.start(folder.resolve("one"))) {
-            var port = node.address.substring(node.address.indexOf(':') + 1);
-            assertRefused(
-                    "cannot listen on 127.0.0.1:" + port
-                            + ": is the port in use? Give another with kafka.port or --kafka",
-                    "dev",
-                    "--data-dir",
-                    folder.resolve("two").toString(),
-                    "--port",
-                    "0",
-                    "--kafka",
-                    port);
-            assertServes(node);
-        }
+        var port = node.address.substring(node.address.indexOf(':') + 1);
+        assertRefused(
+                "cannot listen on 127.0.0.1:" + port + ": is the port in use? Give another with kafka.port or --kafka",
+                "dev",
+                "--data-dir",
+                folder.resolve("two").toString(),
+                "--port",
+                "0",
+                "--kafka",
+                port);
+        assertServes();
     }
 
     @Test
@@ -69,9 +79,9 @@ class DevTest {
         }
     }
 
-    private static void assertServes(DevNode node) throws InterruptedException {
-        try (var run = Run.weirlog("topic", "create", "still-there", "-b", node.address)) {
-            assertTrue(run.success().contains("created topic still-there with 1 partition"), run::output);
-        }
+    private void assertServes() {
+        var topic = "after-" + folder.getFileName();
+        var run = Command.run("topic", "create", topic, "-b", node.address);
+        assertTrue(run.success().contains("created topic " + topic + " with 1 partition"), run::output);
     }
 }

@@ -3,6 +3,7 @@ package io.weirlog.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.cli.Commands;
 import io.weirlog.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,8 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the commands of the README, then of each page, in their order and as they stand there, in one folder that has
 /// the repository's files and with the one node that the README starts. Only the port is another one, by the
 /// environment, so that a node that runs on this machine is not disturbed.
+///
+/// A real shell runs each line. Its `weirlog` is a stand-in that hands all commands but `dev` to one JVM.
 @Timeout(600)
 @Tag("side-by-side")
+@Order(1)
 class DocumentedCommandsTest {
     /// Commands that this node cannot answer.
     private record Elsewhere(String pattern, String reason) implements Predicate<String> {
@@ -64,18 +69,21 @@ class DocumentedCommandsTest {
     @TempDir
     private Path folder;
 
+    @TempDir
+    private Path calls;
+
     private final int port = FreePorts.next();
 
     @Test
     void oneNodeAnswersThemAll() throws Exception {
-        for (var name : List.of("weirlog", ".mvn", "README.md")) {
-            Files.createSymbolicLink(folder.resolve(name), Repository.ROOT.resolve(name));
-        }
+        Files.createSymbolicLink(folder.resolve("README.md"), Repository.ROOT.resolve("README.md"));
+        Files.createSymbolicLink(
+                folder.resolve("weirlog"), Repository.ROOT.resolve("deploy/src/test/weirlog-stand-in"));
         var unused = new ArrayList<>(ELSEWHERE);
         var wrong = new ArrayList<String>();
         var done = new HashSet<String>();
         List<Run> nodes = new ArrayList<>();
-        try {
+        try (var _ = startCommands()) {
             for (var page : pages()) {
                 for (var command : commands(page)) {
                     if (unused.removeIf(one -> one.test(command))
@@ -124,9 +132,33 @@ class DocumentedCommandsTest {
         return commands;
     }
 
+    /// The JVM behind the stand-in. It opens the queue for writing too, so that its input does not end after a call.
+    private Run startCommands() throws InterruptedException {
+        var queue = calls.resolve("queue").toString();
+        try (var making = Run.of(new ProcessBuilder("mkfifo", queue))) {
+            making.success();
+        }
+        var command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" <>\"$0\"", queue));
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                Repository.ROOT.resolve("deploy/target/weirlog/lib") + "/*" + File.pathSeparator
+                        + Repository.ROOT.resolve("deploy/target/test-classes"),
+                Commands.class.getName()));
+        return start(new ProcessBuilder(command));
+    }
+
     private Run start(String command) {
-        var builder = Run.withWeirlog(new ProcessBuilder("sh", "-c", command).directory(folder.toFile()));
-        var environment = builder.environment();
+        return start(new ProcessBuilder("sh", "-c", command));
+    }
+
+    private Run start(ProcessBuilder builder) {
+        var environment = Run.withWeirlog(builder.directory(folder.toFile())).environment();
+        environment.put("STAND_IN_CALLS", calls.toString());
         environment.put("WEIRLOG_CLIENT_PORT", Integer.toString(port));
         environment.put("WEIRLOG_BOOTSTRAP_SERVER", "127.0.0.1:" + port);
         environment.merge("PATH", folder.toString(), (old, own) -> own + ":" + old);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The example clients and two tools for the shell log in by a token and by a password, at a node with `auth.mode=on`.
 @Tag("side-by-side")
+@Tag("long")
 class ExamplesLoginTest {
     private static final String HOST = "127.82." + ProcessHandle.current().pid() % 250 + ".1";
     private static final String ADMIN_TOKEN = "a-token-that-nobody-can-guess-".repeat(2);

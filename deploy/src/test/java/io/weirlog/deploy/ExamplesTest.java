@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -24,20 +25,31 @@ class ExamplesTest {
     @TempDir
     private static Path copies;
 
-    private DevNode node;
+    @TempDir
+    private static Path dataDir;
 
-    @BeforeAll
-    void start(@TempDir Path dataDir) throws InterruptedException {
-        node = DevNode.start(dataDir);
+    private Optional<DevNode> node = Optional.empty();
+
+    /// The first test that is not skipped starts the node.
+    @BeforeEach
+    void start() throws InterruptedException {
+        if (node.isEmpty()) {
+            node = Optional.of(DevNode.start(dataDir));
+        }
+    }
+
+    private String address() {
+        return node.orElseThrow().address;
     }
 
     @AfterAll
     void stop() {
-        node.close();
+        node.ifPresent(DevNode::close);
     }
 
     @Test
     @Needs({Tool.PYTHON_GRPC, Tool.PYTHON_PROTOC})
+    @Tag("long")
     void python() throws Exception {
         roundTrip("python-lines", "/usr/bin/python3 weirlog_client.py", "python", "append", "fetch");
         documentedCommandsWork("python");
@@ -56,6 +68,7 @@ class ExamplesTest {
 
     @Test
     @Needs(Tool.CPP_GRPC)
+    @Tag("long")
     void cpp() throws Exception {
         try (var build = Run.shell("./build tour.cc", Repository.EXAMPLES.resolve("cpp"))) {
             assertEquals(0, build.exitCode(BUILD_SECONDS), build.output());
@@ -67,6 +80,7 @@ class ExamplesTest {
     /// Upon the library that the documented command installs, with Java 17 where that is to be had. The library
     /// goes to a local repository of its own, in which everything else is Maven's.
     @Test
+    @Tag("long")
     void java() throws Exception {
         var local = System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository");
         var repository = copies.resolve("repository");
@@ -93,7 +107,7 @@ class ExamplesTest {
             copy.success();
         }
         var first = Repository.shellCommands(home.resolve("README.md")).getFirst();
-        var command = withJava17(first.replace("127.0.0.1:7171", node.address), repository);
+        var command = withJava17(first.replace("127.0.0.1:7171", address()), repository);
         try (var run = Run.shell(command, home)) {
             assertEquals(0, run.exitCode(BUILD_SECONDS), run.output());
             // Maven sets colours back, and newer versions of Java warn of what its libraries do.
@@ -120,7 +134,7 @@ class ExamplesTest {
                 Run.shell("tar -c --exclude=__pycache__ " + folder + " | tar -x -C " + copies, Repository.EXAMPLES)) {
             copy.success();
         }
-        var command = tour + " survive " + node.address + " survive-" + folder + " 100";
+        var command = tour + " survive " + address() + " survive-" + folder + " 100";
         try (var run = Run.shell(command, home)) {
             assertEquals(1, run.exitCode(), run.output());
             assertTrue(run.output().contains("WEIRLOG_PROTO"), run.output());
@@ -138,10 +152,10 @@ class ExamplesTest {
         createTopic(from);
         createTopic(to);
         var home = Repository.EXAMPLES.resolve(folder);
-        var transform = String.join(" ", tour, "transform", node.address, "shouters", from, to);
+        var transform = String.join(" ", tour, "transform", address(), "shouters", from, to);
         for (var lines : List.of(List.of("a", "b"), List.of("c"))) {
             var printed = "printf '%s\\n' " + String.join(" ", lines) + " |";
-            var write = String.join(" ", printed, tour, "produce", node.address, from);
+            var write = String.join(" ", printed, tour, "produce", address(), from);
             try (var run = Run.shell(write + " > /dev/null && " + transform, home)) {
                 assertEquals(List.of(lines.size() + " records transformed"), run.success());
             }
@@ -149,7 +163,7 @@ class ExamplesTest {
         try (var run = Run.shell(transform, home)) {
             assertEquals(List.of("0 records transformed"), run.success());
         }
-        try (var run = Run.shell(String.join(" ", tour, "since", node.address, to, "0"), home)) {
+        try (var run = Run.shell(String.join(" ", tour, "since", address(), to, "0"), home)) {
             var values =
                     run.success().stream().map(line -> line.split("\t", -1)[1]).toList();
             assertEquals(List.of("A", "B", "C"), values);
@@ -160,14 +174,14 @@ class ExamplesTest {
             throws InterruptedException {
         createTopic(topic);
         var home = Repository.EXAMPLES.resolve(folder);
-        var place = " " + node.address + " " + topic;
+        var place = " " + address() + " " + topic;
         try (var writing = Run.shell("printf 'first\nsecond ü\nthird\n' | " + client + " " + write + place, home)) {
             assertEquals(List.of("3 records appended"), writing.success());
         }
         try (var reading = Run.shell(client + " " + read + place, home)) {
             assertEquals(List.of("first", "second ü", "third"), reading.success());
         }
-        try (var refused = Run.shell(client + " " + read + " " + node.address + " nowhere", home)) {
+        try (var refused = Run.shell(client + " " + read + " " + address() + " nowhere", home)) {
             assertEquals(1, refused.exitCode(), refused.output());
             assertTrue(refused.output().contains("nowhere"), refused.output());
         }
@@ -175,7 +189,7 @@ class ExamplesTest {
 
     /// The README's commands, but for those that install something.
     private void documentedCommandsWork(String folder) throws IOException, InterruptedException {
-        Run.weirlog("topic", "delete", "lines", "-b", node.address).exitCode();
+        var _ = Command.run("topic", "delete", "lines", "-b", address());
         createTopic("lines");
         var home = Repository.EXAMPLES.resolve(folder);
         var commands = Repository.shellCommands(home.resolve("README.md")).stream()
@@ -184,13 +198,13 @@ class ExamplesTest {
                 .toList();
         assertEquals(2, commands.size(), commands.toString());
         for (var command : commands) {
-            try (var run = Run.shell(command.replace("127.0.0.1:7171", node.address), home)) {
+            try (var run = Run.shell(command.replace("127.0.0.1:7171", address()), home)) {
                 assertTrue(run.success().getLast().startsWith("1000"), run.output());
             }
         }
     }
 
-    private void createTopic(String name) throws InterruptedException {
-        Run.weirlog("topic", "create", name, "-p", "1", "-b", node.address).success();
+    private void createTopic(String name) {
+        Command.run("topic", "create", name, "-p", "1", "-b", address()).success();
     }
 }

@@ -10,7 +10,6 @@ import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,14 +23,6 @@ class JsonLogsTest {
     private Path folder;
 
     private final int port = FreePorts.next();
-
-    /// What the launcher says at its first use is not the node's.
-    @BeforeEach
-    void prepare() throws InterruptedException {
-        try (var first = Run.weirlog("--version")) {
-            first.success();
-        }
-    }
 
     private Run node(String... settings) {
         var builder = Run.weirlogBuilder("server");
@@ -48,6 +39,8 @@ class JsonLogsTest {
             builder.command().addAll(List.of("-c", setting));
         }
         builder.environment().put("WEIRLOG_LOGGING_FORMAT", "json");
+        // The launcher would announce a training, in a line that is not the node's.
+        builder.environment().replace("WEIRLOG_TRAIN", "first", "off");
         return Run.of(builder);
     }
 
@@ -74,6 +67,7 @@ class JsonLogsTest {
     }
 
     @Test
+    @Tag("long")
     void whyItDoesNotStartIsAnEventWithItsStackTrace() throws Exception {
         try (var node = node()) {
             node.line(JsonLogs.saysReady());

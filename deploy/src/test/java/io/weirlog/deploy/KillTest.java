@@ -39,7 +39,7 @@ class KillTest {
                         .collect(Collectors.joining()));
         List<Ack> acked;
         try (var node = DevNode.start(folder.resolve("data"))) {
-            Run.weirlog("topic", "create", "events", "-p", "1", "-b", node.address)
+            Command.run("topic", "create", "events", "-p", "1", "-b", node.address)
                     .success();
             try (var produce = Run.weirlog(
                     "produce",
@@ -78,8 +78,8 @@ class KillTest {
         return acks;
     }
 
-    private static SortedMap<Long, String> read(String address) throws InterruptedException {
-        return Run.weirlog(
+    private static SortedMap<Long, String> read(String address) {
+        return Command.run(
                         "consume",
                         "events",
                         "--from",
@@ -115,16 +115,15 @@ class KillTest {
     void aTerminatedNodeStopsWellAndStartsAgain() throws Exception {
         var data = folder.resolve("data");
         try (var node = DevNode.start(data)) {
-            Run.weirlog("topic", "create", "events", "-b", node.address).success();
-            try (var produce = Run.weirlog("produce", "events", "-b", node.address)) {
-                produce.input("one\ntwo\n").success();
-            }
+            Command.run("topic", "create", "events", "-b", node.address).success();
+            Command.runWithInput("one\ntwo\n", "produce", "events", "-b", node.address)
+                    .success();
             node.run.terminate();
             var code = node.run.exitCode();
             assertTrue(code == 0 || code == 143, "exit code " + code);
         }
         try (var node = DevNode.start(data)) {
-            var values = Run.weirlog("consume", "events", "--timeout", "2s", "-b", node.address)
+            var values = Command.run("consume", "events", "--max-records", "2", "--timeout", "60s", "-b", node.address)
                     .success();
             assertTrue(values.containsAll(List.of("one", "two")), values.toString());
         }

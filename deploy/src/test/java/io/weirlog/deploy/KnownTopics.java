@@ -37,25 +37,23 @@ final class KnownTopics {
     }
 
     /// With the command that an operator would use.
-    void alter(String address, String topic, int retention) throws InterruptedException {
+    void alter(String address, String topic, int retention) {
         var partitions = Optional.ofNullable(topics.get(topic)).orElseThrow().partitions();
         alter(address, topic, "-c", "retention.ms=" + retention, partitions);
         topics.put(topic, new Shape(partitions, Integer.toString(retention)));
     }
 
-    void grow(String address, String topic, int partitions) throws InterruptedException {
+    void grow(String address, String topic, int partitions) {
         var retention = Optional.ofNullable(topics.get(topic)).orElseThrow().retention();
         alter(address, topic, "-p", Integer.toString(partitions), partitions);
         topics.put(topic, new Shape(partitions, retention));
     }
 
-    private static void alter(String address, String topic, String option, String value, int partitions)
-            throws InterruptedException {
-        try (var run = Run.weirlog("topic", "alter", topic, option, value, "-b", address)) {
-            assertEquals(
-                    "altered topic " + topic + ", with " + partitions + " partitions",
-                    run.success().getLast());
-        }
+    private static void alter(String address, String topic, String option, String value, int partitions) {
+        var run = Command.run("topic", "alter", topic, option, value, "-b", address);
+        assertEquals(
+                "altered topic " + topic + ", with " + partitions + " partitions",
+                run.success().getLast());
     }
 
     void delete(String address, String topic) {

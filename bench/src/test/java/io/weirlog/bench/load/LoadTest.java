@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -17,6 +18,7 @@ class LoadTest {
 
     /// Every part of a load run works; how fast is no matter of a test.
     @Test
+    @Tag("long")
     void aSmallRunEndsWell() {
         var exitCode = new CommandLine(new Load())
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -51,6 +53,7 @@ class LoadTest {
     }
 
     @Test
+    @Tag("long")
     void aSmallRunOfRightsEndsWell() {
         var exitCode = new CommandLine(new Rights())
                 .execute("--starts=1", "--rounds=2", "--records=1000", "--single-records=100");
@@ -58,6 +61,7 @@ class LoadTest {
     }
 
     @Test
+    @Tag("long")
     void aSmallRunOfQuotasEndsWell() {
         var exitCode = new CommandLine(new GreedyNeighbour())
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Alerts are understood by Prometheus, fire when they should, and are documented one by one.
+@Tag("side-by-side")
 class AlertsTest {
     private static final Path CASES = Repository.ROOT.resolve("deploy/src/test/resources/alerts/weirlog.test.yml");
 
@@ -89,6 +91,7 @@ class AlertsTest {
 
     @Test
     @Needs(Tool.PROMETHEUS)
+    @Tag("long")
     void eachFiresWhenItShould() throws Exception {
         Files.copy(Expressions.ALERTS, folder.resolve("weirlog.rules.yml"));
         promtool(

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the pods of the chart run: each becomes the node that it should be, and leaves as it should.
-@Tag("long")
+@Tag("side-by-side")
 class ChartPodsTest {
     @TempDir
     private Path folder;
@@ -196,6 +196,7 @@ class ChartPodsTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokerThatTheOthersCannotDoWithoutWaitsButNotForEver() throws Exception {
         var calls = drain(Map.of("DRAIN_WAIT_SECONDS", "6"), "false", ":");
         assertEquals(
@@ -209,6 +210,7 @@ class ChartPodsTest {
 
     /// Kubernetes kills what takes longer than it was told.
     @Test
+    @Tag("long")
     void aCommandThatHangsCountsTowardsTheWait() throws Exception {
         var calls = drain(Map.of("DRAIN_WAIT_SECONDS", "4"), "false", "case $2 in describe) sleep 2 ;; esac");
         assertEquals(List.of("broker describe 2 -o json", "broker drain 2 --timeout 60s"), calls);
@@ -266,6 +268,7 @@ class ChartPodsTest {
 
     /// What `helm test` runs, with a real node.
     @Test
+    @Tag("long")
     void theTestWritesAndReads() throws Exception {
         var chart = Chart.render();
         var command = Documents.strings(Chart.container(chart.get("Pod", "weirlog-test")), "command");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
@@ -69,20 +70,14 @@ class MetricNamesTest {
                 .toList();
         assertEquals(NODES, endpoints.size(), cluster::output);
         var address = Documents.match("ready ([^, ]+)", ready);
-        try (var create = Run.weirlog("topic", "create", "events", "-p", "3", "-r", "3", "-b", address)) {
-            create.success();
-        }
-        try (var produce = Run.weirlog("produce", "events", "-b", address)) {
-            produce.input("one\ntwo\n").success();
-        }
-        try (var seek = Run.weirlog(
-                "group", "seek", "readers", "--topic", "events", "--to", "earliest", "--yes", "-b", address)) {
-            seek.success();
-        }
+        Command.run("topic", "create", "events", "-p", "3", "-r", "3", "-b", address)
+                .success();
+        Command.runWithInput("one\ntwo\n", "produce", "events", "-b", address).success();
+        Command.run("group", "seek", "readers", "--topic", "events", "--to", "earliest", "--yes", "-b", address)
+                .success();
         // So that there are refusals to count too.
-        try (var refused = Run.weirlog("topic", "describe", "unknown", "-b", address)) {
-            assertNotEquals(0, refused.exitCode());
-        }
+        assertNotEquals(
+                0, Command.run("topic", "describe", "unknown", "-b", address).exitCode());
     }
 
     @AfterAll
@@ -125,6 +120,7 @@ class MetricNamesTest {
     /// Alerts may have none, as all is well; dashboards show something.
     @Test
     @Needs(Tool.PROMETHEUS)
+    @Tag("long")
     void prometheusFindsValuesForThem(@TempDir Path folder) throws Exception {
         var targets = endpoints.stream().map(URI::getAuthority).toList();
         try (var prometheus = Prometheus.watch(folder, targets)) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("side-by-side")
+@Tag("long")
 class TarballTest {
     private Path folder;
     private Path home;

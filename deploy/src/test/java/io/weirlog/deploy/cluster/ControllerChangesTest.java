@@ -8,8 +8,8 @@ import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.ControllersDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
-import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,12 +111,12 @@ class ControllerChangesTest {
         command.addAll(List.of(arguments));
         command.addAll(List.of("-b", servers.address(through)));
         while (true) {
-            try (var run = Run.weirlog(command.toArray(String[]::new))) {
-                if (run.exitCode() == 0) {
-                    return;
-                }
-                assertTrue(System.nanoTime() < deadline, () -> command + ": " + run.output());
+            var run = Command.run(command.toArray(String[]::new));
+            if (run.exitCode() == 0) {
+                return;
             }
+            assertTrue(System.nanoTime() < deadline, () -> command + ": " + run.output());
+            TimeUnit.MILLISECONDS.sleep(50);
         }
     }
 

@@ -9,7 +9,7 @@ import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.deploy.Run;
+import io.weirlog.deploy.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,10 +74,18 @@ class ControllerValuesTest {
                 }
             }
             produce(servers, 2);
-            try (var consume =
-                    Run.weirlog("consume", TOPIC, "--from", "earliest", "--timeout", "5s", "-b", servers.address(5))) {
-                assertTrue(consume.success().containsAll(List.of("record 1", "record 2")), consume::output);
-            }
+            var consume = Command.run(
+                    "consume",
+                    TOPIC,
+                    "--from",
+                    "earliest",
+                    "--max-records",
+                    "2",
+                    "--timeout",
+                    "60s",
+                    "-b",
+                    servers.address(5));
+            assertTrue(consume.success().containsAll(List.of("record 1", "record 2")), consume::output);
             servers.stopAll();
         }
     }
@@ -88,10 +96,9 @@ class ControllerValuesTest {
         }
     }
 
-    private static void produce(ServerProcesses servers, int number) throws InterruptedException {
-        try (var produce = Run.weirlog("produce", TOPIC, "-b", servers.address(number))) {
-            produce.input("record " + number + "\n").success();
-        }
+    private static void produce(ServerProcesses servers, int number) {
+        Command.runWithInput("record " + number + "\n", "produce", TOPIC, "-b", servers.address(number))
+                .success();
     }
 
     /// As with `controllers.separate=true` where nothing refuses it: a new quorum begins, which knows nothing.
@@ -158,11 +165,9 @@ class ControllerValuesTest {
         waiting.line(line -> line.contains("weirlog controller remove " + id));
         var said = new ArrayList<String>();
         await(() -> "the removal: " + said, () -> {
-            try (var removal = Run.weirlog("controller", "remove", Integer.toString(id), "-b", servers.address(1))) {
-                int code = removal.exitCode();
-                said.add(removal.output());
-                return code == 0;
-            }
+            var removal = Command.run("controller", "remove", Integer.toString(id), "-b", servers.address(1));
+            said.add(removal.output());
+            return removal.exitCode() == 0;
         });
         servers.awaitReady(id);
     }

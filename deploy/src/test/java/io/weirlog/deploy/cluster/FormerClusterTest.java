@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.deploy.Run;
+import io.weirlog.deploy.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// partitions on each node, and three records. The nodes start with them as they did before.
 @Timeout(300)
 @Tag("side-by-side")
+@Tag("long")
 class FormerClusterTest {
     /// Where the nodes were, which their metadata tell.
     private static final String HOSTS = "127.93.0.";
@@ -41,10 +42,18 @@ class FormerClusterTest {
                 assertEquals(3, client.controllers().describe().controllers().size());
                 assertEquals(1, client.admin().describeCluster().featureLevel(), "raised only on request");
             }
-            try (var consume = Run.weirlog(
-                    "consume", "orders", "--from", "earliest", "--timeout", "5s", "-b", servers.address(2))) {
-                assertTrue(consume.success().containsAll(List.of("one", "two", "three")), consume::output);
-            }
+            var consume = Command.run(
+                    "consume",
+                    "orders",
+                    "--from",
+                    "earliest",
+                    "--max-records",
+                    "3",
+                    "--timeout",
+                    "60s",
+                    "-b",
+                    servers.address(2));
+            assertTrue(consume.success().containsAll(List.of("one", "two", "three")), consume::output);
             servers.stopAll();
         }
         try (var files = Files.walk(folder)) {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// returns.
 @Timeout(600)
 @Tag("side-by-side")
+@Tag("long")
 class LongAwayTest {
     private static final int NODES = 3;
     private static final int KEYS = 60;

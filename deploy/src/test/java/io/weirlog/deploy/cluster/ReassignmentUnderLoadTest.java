@@ -15,6 +15,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
+import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -203,14 +204,13 @@ class ReassignmentUnderLoadTest {
         for (var partition : ALL) {
             var directory = "partitions/" + partition;
             assertFalse(Files.exists(servers.dataDir(1).resolve(directory)), "the old one keeps nothing");
-            try (var verify = Run.weirlog(
-                    "log",
-                    "verify",
-                    servers.dataDir(2).resolve(directory).toString(),
-                    "--compare",
-                    servers.dataDir(3).resolve(directory).toString())) {
-                verify.success();
-            }
+            Command.run(
+                            "log",
+                            "verify",
+                            servers.dataDir(2).resolve(directory).toString(),
+                            "--compare",
+                            servers.dataDir(3).resolve(directory).toString())
+                    .success();
         }
     }
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
-import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.history.HistoryChecker;
 import java.nio.file.Path;
@@ -139,14 +139,13 @@ class ReplicationFaultsTest {
         for (var partition = 0; partition < PARTITIONS; partition++) {
             var directory = "partitions/" + TOPIC + "-" + partition;
             for (var node = 2; node <= NODES; node++) {
-                try (var verify = Run.weirlog(
-                        "log",
-                        "verify",
-                        servers.dataDir(1).resolve(directory).toString(),
-                        "--compare",
-                        servers.dataDir(node).resolve(directory).toString())) {
-                    verify.success();
-                }
+                Command.run(
+                                "log",
+                                "verify",
+                                servers.dataDir(1).resolve(directory).toString(),
+                                "--compare",
+                                servers.dataDir(node).resolve(directory).toString())
+                        .success();
             }
         }
     }

@@ -50,6 +50,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// A connection is played by its seed. The first one is that of the run: `-Dweirlog.hostile.seed=7` begins with it
 /// again.
+@Tag("long")
 class HostileRequestsTest {
     /// A million by hand.
     private static final int REQUESTS = Integer.getInteger("weirlog.hostile.requests", 20_000);

@@ -28,11 +28,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// With `auth.mode=on`, requests without credentials at all ports for clients: none is served but the status that
 /// probes ask for, and the exchange that logs in.
+@Tag("side-by-side")
 class StrangersTest {
     /// A million by hand: `-Dweirlog.strangers.requests=1000000`.
     private static final int REQUESTS = Integer.getInteger("weirlog.strangers.requests", 4_000);

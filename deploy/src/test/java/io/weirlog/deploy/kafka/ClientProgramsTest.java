@@ -11,12 +11,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Programs over Kafka's clients: they administrate, write and read in a group, twice.
 @Tag("side-by-side")
 @ExtendWith(SharedNodes.class)
+@ResourceLock(value = SharedNodes.LOCK, mode = ResourceAccessMode.READ)
+@Tag("long")
 class ClientProgramsTest {
     private static KafkaNodes nodes;
 

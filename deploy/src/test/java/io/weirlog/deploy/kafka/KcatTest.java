@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -38,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("side-by-side")
 @Needs(Tool.KCAT)
 @ExtendWith(SharedNodes.class)
+@ResourceLock(value = SharedNodes.LOCK, mode = ResourceAccessMode.READ)
 class KcatTest {
     private static final int COUNT = 2_000;
     private static final long TIME = 1_700_000_000_000L;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Programs over Kafka's clients log in by password. Users and rules are made with Kafka's own client while the node
 /// only observes. Then it is started again with `auth.mode=on`.
 @Tag("side-by-side")
+@Tag("long")
 class LoginProgramsTest {
     private static final String HOST = "127.80." + ProcessHandle.current().pid() % 250 + ".1";
     private static final String BOOTSTRAP = HOST + ":9092";

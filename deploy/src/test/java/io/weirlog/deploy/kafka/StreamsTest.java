@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// A program over Kafka Streams counts words, at least once. It is killed (-9) while words arrive, when it has
 /// committed some of its work and not the rest. The next process finds the counts again in the changelog, and
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 @Needs(Tool.KAFKA_JARS)
 @ExtendWith(SharedNodes.class)
+@ResourceLock(value = SharedNodes.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 class StreamsTest {
     private static final String APPLICATION = "counting";
