@@ -13,8 +13,6 @@ import java.util.concurrent.TimeUnit;
 /// The released versions, oldest first, which programs and data of today's users come from. A release is built from the
 /// repository's history when a test first asks for its program, and kept for later runs. Such tests are long ones, and
 /// say `@Needs(Tool.RELEASED_VERSION)`.
-///
-/// The gate builds every commit that this file names.
 public enum Released {
     V0_1_0("0.1.0", 1, "ea31cc417fc996dcd1271a1b05b0cd9d1f086dca"),
     V0_2_0("0.2.0", 2, "75b2a80d09fa4b8a27bb8a427fca66be75dbca12");

@@ -155,7 +155,8 @@ class MembershipTest {
             assertInstanceOf(MembershipResult.Done.class, cluster.add(lost));
             cluster.awaitSameState();
             assertEquals(List.of(1, 2, 3), cluster.voters());
-            int other = 6 - lost - cluster.active();
+            int active = cluster.active();
+            int other = active == lost ? lost % 3 + 1 : 6 - lost - active;
             cluster.stop(other);
             assertInstanceOf(MetadataReply.TopicCreated.class, cluster.propose(Commands.create("last", 1, 1)));
             cluster.awaitSameState();

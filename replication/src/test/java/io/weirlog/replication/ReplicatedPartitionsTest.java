@@ -9,6 +9,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
     @ParameterizedTest
     @EnumSource
     void whatIsAcknowledgedByAllIsOnAllReplicas(Durability durability) throws Exception {
+        lagMax = Duration.ofSeconds(30);
         start(LogConfig.builder().durability(durability).build(), 2);
         for (var i = 0; i < 50; i++) {
             var appended = appended(ONE);
@@ -37,6 +39,7 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
 
     @Test
     void manyAppendsInFlightReachAllReplicasInOrder() throws Exception {
+        lagMax = Duration.ofSeconds(30);
         start(LogConfig.defaults(), 2);
         var results = new ArrayList<CompletableFuture<AppendResult>>();
         for (var i = 0; i < 800; i++) {
@@ -53,6 +56,7 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
     /// They are sent what was written while it is at hand.
     @Test
     void nobodyReadsTheLogForFollowersThatKeepUp() throws Exception {
+        lagMax = Duration.ofSeconds(30);
         start(LogConfig.defaults(), 3);
         appended(ONE);
         awaitSameLogs(ALL, 2);

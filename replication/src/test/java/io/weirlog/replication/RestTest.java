@@ -15,9 +15,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RestTest extends ThreeBrokers {
     private static final Duration LAG_MAX = Duration.ofSeconds(3);
 
-    @Override
-    Duration lagMax() {
-        return LAG_MAX;
+    RestTest() {
+        lagMax = LAG_MAX;
     }
 
     @Test

@@ -51,6 +51,9 @@ abstract class ThreeBrokers {
     /// Brokers whose disks have no room for what their leaders send.
     final Set<BrokerId> full = ConcurrentHashMap.newKeySet();
 
+    /// `replica.lag.time.max.ms` of the brokers that start. A test that expects no follower to lag raises it.
+    Duration lagMax = Duration.ofMillis(600);
+
     /// Brokers that the controller neither tells anything nor answers.
     final Set<BrokerId> withoutController = ConcurrentHashMap.newKeySet();
 
@@ -91,7 +94,7 @@ abstract class ThreeBrokers {
                                 1,
                                 Duration.ofMinutes(1),
                                 Duration.ofMillis(50),
-                                lagMax(),
+                                lagMax,
                                 Duration.ofSeconds(1),
                                 CleanerConfig.DEFAULTS)
                         .withRoom(new Room(id)),
@@ -101,11 +104,6 @@ abstract class ThreeBrokers {
         transports.put(id, transport);
         brokers.put(id, broker);
         reachable.put(id, broker.followers());
-    }
-
-    /// `replica.lag.time.max.ms`
-    Duration lagMax() {
-        return Duration.ofMillis(600);
     }
 
     private final class Room implements DiskRoom {

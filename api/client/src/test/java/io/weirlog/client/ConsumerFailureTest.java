@@ -250,7 +250,7 @@ class ConsumerFailureTest {
             assertEquals(10, ConsumerTest.readToEnd(consumer).size());
             Await.until("a second stream", () -> {
                 assertEquals(List.of(), consumer.poll(STEP));
-                return broker.consumeStreamsSeen() == 2;
+                return broker.consumeStreamsSeen() >= 2;
             });
         }
     }

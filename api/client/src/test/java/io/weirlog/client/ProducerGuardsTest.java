@@ -18,10 +18,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What one record, callback or broker must not do to all others of a producer.
+@Isolated("has deadlines of a few hundred milliseconds")
 class ProducerGuardsTest extends FailingBroker {
     @Test
     void aRecordThatNoBrokerTakesFailsAloneAndAtOnce() {

@@ -14,8 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// How a producer finds the broker to send to when leaders move, hang, restart or are out of reach.
+@Isolated("has deadlines of a few hundred milliseconds")
 class ProducerLeadersTest extends FailingBroker {
     @Test
     void refreshesWhenTheLeaderHasMoved() {

@@ -17,10 +17,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a producer without idempotence sends again, and what it tells of the rest.
+@Isolated("has deadlines of a few hundred milliseconds")
 class ProducerRetryTest extends FailingBroker {
     @Test
     void sendsAgainWhatWasSurelyNotAppended() {

@@ -30,8 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs that were written for the latest release's Java client or `weirlog-testing` compile against today's, and
-/// run
-/// with it as they are. That release passed the same test against the one before.
+/// run with it as they are. That release passed the same test against the one before.
 @Needs(Tool.RELEASED_VERSION)
 @Tag("long")
 @Tag("side-by-side")
