@@ -142,8 +142,7 @@ class GroupTest {
                     "the first is found", () -> member.consumer.assignment().size() == PARTITIONS);
             node.create(prefix + "second", PARTITIONS);
             members.until(
-                    "the second is found",
-                    () -> member.consumer.assignment().size() == 2 * PARTITIONS);
+                    "the second is found", () -> member.consumer.assignment().size() == 2 * PARTITIONS);
         }
     }
 

@@ -77,8 +77,8 @@ class DeletedConfigTest {
                 .setReplicationFactor(1)
                 .putConfigs(MIN_IN_SYNC, "2")
                 .build();
-        var refused = assertThrows(
-                StatusRuntimeException.class, () -> node.admin().createTopic(tooMany));
+        var refused =
+                assertThrows(StatusRuntimeException.class, () -> node.admin().createTopic(tooMany));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_CONFIG,
                 Problems.fromThrowable(refused).getReason());

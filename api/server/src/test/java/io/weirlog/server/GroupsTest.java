@@ -187,8 +187,9 @@ class GroupsTest {
             var group = cluster.node(other)
                     .groups()
                     .withDeadlineAfter(30, TimeUnit.SECONDS)
-                    .describeGroup(
-                            DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
+                    .describeGroup(DescribeGroupRequest.newBuilder()
+                            .setGroupId(groupId)
+                            .build());
             group.getOffsetsList().forEach(offset -> assertEquals(1, offset.getLagRecords(), offset::toString));
         }
     }
@@ -223,7 +224,8 @@ class GroupsTest {
                             .map(group -> group.getGroupId())
                             .toList());
             assertEquals(GroupState.GROUP_STATE_EMPTY, listed.getGroups(0).getState());
-            groups.deleteGroup(DeleteGroupRequest.newBuilder().setGroupId(groupId).build());
+            groups.deleteGroup(
+                    DeleteGroupRequest.newBuilder().setGroupId(groupId).build());
             assertEquals(
                     0, groups.listGroups(ListGroupsRequest.getDefaultInstance()).getGroupsCount());
         }

@@ -56,7 +56,8 @@ class TrainingTest {
     void theFirstResultDoesNotWaitForIt() throws Exception {
         assertEquals(List.of("slow"), checkout.run(LAUNCH).success());
         awaitTheTraining();
-        assertEquals(List.of("slow"), checkout.run("WEIRLOG_TRAIN=first " + LAUNCH).success());
+        assertEquals(
+                List.of("slow"), checkout.run("WEIRLOG_TRAIN=first " + LAUNCH).success());
 
         finishTheTraining();
         assertEquals(List.of("fast"), checkout.run(LAUNCH).success());
@@ -81,7 +82,9 @@ class TrainingTest {
         checkout.write("go", "");
         checkout.write("broken", "");
         for (var i = 0; i < 2; i++) {
-            assertEquals("slow", checkout.run("WEIRLOG_TRAIN=first " + LAUNCH).success().getLast());
+            assertEquals(
+                    "slow",
+                    checkout.run("WEIRLOG_TRAIN=first " + LAUNCH).success().getLast());
         }
         assertEquals(1, checkout.lines("trainings").size());
     }
@@ -89,10 +92,12 @@ class TrainingTest {
     @Test
     void itCanComeFirstOrNotAtAll() throws Exception {
         checkout.write("go", "");
-        assertEquals(List.of("slow"), checkout.run("WEIRLOG_TRAIN=off " + LAUNCH).success());
+        assertEquals(
+                List.of("slow"), checkout.run("WEIRLOG_TRAIN=off " + LAUNCH).success());
         assertEquals(2, checkout.run("WEIRLOG_TRAIN=never " + LAUNCH).exitCode());
         assertFalse(checkout.has("trainings"));
-        assertEquals("fast", checkout.run("WEIRLOG_TRAIN=first " + LAUNCH).success().getLast());
+        assertEquals(
+                "fast", checkout.run("WEIRLOG_TRAIN=first " + LAUNCH).success().getLast());
     }
 
     private void awaitTheTraining() throws IOException {
