@@ -28,7 +28,9 @@ public enum Tool {
     PODMAN(
             "podman with iptables, and the right to make containers (root)",
             "PATH=$PATH:/usr/sbin:/sbin; command -v podman && command -v iptables && test -w /etc"),
-    RELEASED_VERSION("git and the history of this repository", "git cat-file -e " + Released.V0_1_0.commit() + " && git cat-file -e " + Released.LATEST.commit()),
+    RELEASED_VERSION(
+            "git and the history of this repository",
+            "git cat-file -e " + Released.V0_1_0.commit() + " && git cat-file -e " + Released.LATEST.commit()),
     SYSTEMD_ANALYZE("systemd-analyze (systemd)", "command -v systemd-analyze"),
     MOUNTS("the right to mount (root, and unshare)", "unshare --mount true"),
     NETWORK_NAMESPACES(

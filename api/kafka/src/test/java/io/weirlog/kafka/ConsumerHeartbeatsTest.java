@@ -20,6 +20,7 @@ import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,7 @@ class ConsumerHeartbeatsTest {
     private static TestNode common;
 
     private final String group = "readers-" + GROUPS.incrementAndGet();
-    private TestNode node = common;
+    private TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
@@ -44,6 +45,11 @@ class ConsumerHeartbeatsTest {
         node.create(Samples.TOPIC, 2);
         node.create("another", 1);
         GroupSamples.make(node);
+    }
+
+    @BeforeEach
+    void useTheCommonNode() {
+        node = common;
     }
 
     @AfterEach

@@ -274,8 +274,8 @@ class ChartPodsTest {
         var command = Documents.strings(Chart.container(chart.get("Pod", "weirlog-test")), "command");
         assertEquals(List.of("sh", "-c"), command.subList(0, 2));
         try (var node = DevNode.start(folder.resolve("data"))) {
-            var weirlog = "WEIRLOG_TRAIN=off WEIRLOG_HOME='" + Repository.ROOT.resolve("deploy/target/weirlog") + "' exec '"
-                    + Repository.ROOT.resolve("weirlog") + "' \"$@\"";
+            var weirlog = "WEIRLOG_TRAIN=off WEIRLOG_HOME='" + Repository.ROOT.resolve("deploy/target/weirlog")
+                    + "' exec '" + Repository.ROOT.resolve("weirlog") + "' \"$@\"";
             var environment = Map.of(
                     "TOPIC",
                     "helm-test",
