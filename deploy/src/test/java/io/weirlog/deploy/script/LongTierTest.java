@@ -75,11 +75,11 @@ class LongTierTest {
     }
 
     @Test
-    void onlyClassesThatSaySoRunSideBySide() throws Exception {
+    void classesOfRealProcessesRunAloneUnlessTheySayOtherwise() throws Exception {
         var run = runAll(
                 Instant.now().plusSeconds(3600),
                 checkout.testClass("deploy", "LeftTest", "side-by-side"),
-                checkout.testClass("deploy", "RightTest", "side-by-side"),
+                checkout.testClass("api/server", "RightTest"),
                 checkout.testClass("deploy", "AloneTest"),
                 checkout.testClass("deploy", "LastTest", "side-by-side"));
         assertEquals("long tier: 4 of 4 classes passed, 0 failed", run.success().getLast());
