@@ -28,6 +28,7 @@ class LongTierTest {
         case $class in
         BrokenTest) echo 'expected 1'; exit 1 ;;
         FlakyTest) [ "$(grep -c FlakyTest events)" -gt 1 ] || exit 1 ;;
+        EndlessTest) exec tail -f /dev/null ;;
         LeftTest | RightTest) until grep -q LeftTest events && grep -q RightTest events; do sleep 0.01; done ;;
         esac
         echo "ends $class" >>events
@@ -107,11 +108,20 @@ class LongTierTest {
                 run.success());
     }
 
+    @Test
+    void aClassThatStillRunsAtTheEndIsStoppedAndNamed() throws Exception {
+        var startUntil = Instant.now().plusSeconds(3600).getEpochSecond();
+        var file = checkout.testClass("deploy", "EndlessTest");
+        var run = checkout.run(".ci/long " + startUntil + " 0").input(file + "\n");
+        assertTrue(run.success().contains("long tier: stopped without a result: EndlessTest"), run.output());
+    }
+
     private List<String> order(int run) throws InterruptedException {
         return checkout.run("GATE_RUN=" + run + " .ci/long-order").success();
     }
 
     private Run runAll(Instant until, String... files) {
-        return checkout.run(".ci/long " + until.getEpochSecond()).input(String.join("\n", files) + "\n");
+        var command = ".ci/long " + until.getEpochSecond() + " " + until.getEpochSecond();
+        return checkout.run(command).input(String.join("\n", files) + "\n");
     }
 }
