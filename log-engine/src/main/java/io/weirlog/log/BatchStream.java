@@ -1,6 +1,5 @@
 package io.weirlog.log;
 
-import io.weirlog.log.storage.Storage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -15,7 +14,7 @@ final class BatchStream {
 
     /// Outside the heap: the JDK would read there first, and copy.
     private ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
-    private Storage.ReadableFile file;
+    private SegmentFile file;
     private Path path;
     /// Where in the file the buffer's first byte is.
     private int bufferAt;

@@ -1,6 +1,5 @@
 package io.weirlog.log;
 
-import io.weirlog.log.storage.Storage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -12,7 +11,7 @@ import java.nio.file.Path;
 final class HeaderCursor implements AutoCloseable {
     private static final int WINDOW_BYTES = 4096;
 
-    private final Storage.ReadableFile file;
+    private final SegmentFile file;
     private final Path path;
     private final int start;
     private final int end;
@@ -23,7 +22,7 @@ final class HeaderCursor implements AutoCloseable {
 
     /// @param start where a batch begins
     /// @param end where a batch ends
-    HeaderCursor(Storage.ReadableFile file, Path path, int start, int end) {
+    HeaderCursor(SegmentFile file, Path path, int start, int end) {
         this.file = file;
         this.path = path;
         this.start = start;

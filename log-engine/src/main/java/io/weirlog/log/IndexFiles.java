@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.log.storage.DiskFull;
+import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -40,6 +41,9 @@ final class IndexFiles {
     private Optional<SegmentIndexes> buildFinished(int sizeBytes, boolean synced) throws IOException {
         try {
             return Optional.of(finish(fill(createWithRoom(), sizeBytes), synced));
+        } catch (DamagedLogException e) {
+            delete(); // As below.
+            throw e;
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
@@ -84,8 +88,10 @@ final class IndexFiles {
                 return Optional.of(found);
             }
             found.close();
-        } catch (InternalError e) {
-            LOG.warn("{}: a page of an index cannot be read", segment.file(), e);
+        } catch (SystemLimitException | DamagedLogException e) {
+            throw e;
+        } catch (IOException | InternalError e) {
+            LOG.warn("{}: an index cannot be read", segment.file(), e);
         }
         return Optional.empty();
     }
@@ -93,7 +99,7 @@ final class IndexFiles {
     private boolean isIntact(SegmentIndexes found, int sizeBytes, long endOffset) throws IOException {
         try {
             return found.areSane(sizeBytes, endOffset) && isTimeIndexed(found, sizeBytes);
-        } catch (InternalError e) {
+        } catch (IOException | InternalError e) {
             found.close();
             throw e;
         }
@@ -137,7 +143,13 @@ final class IndexFiles {
             }
         }
         LOG.warn("{}: indexes are missing or damaged, making them anew", segment.file());
-        return build(sizeBytes);
+        try {
+            return build(sizeBytes);
+        } catch (DamagedLogException e) {
+            // The next attempt would continue the half-written files, which lack the times behind the damage.
+            delete();
+            throw e;
+        }
     }
 
     /// New ones over the batches in the first `sizeBytes`, with room for more.

@@ -43,6 +43,9 @@ final class LogAppender {
             try (var headers = new HeaderCursor(active.reader(), active.file(), 0, view.activeBytes())) {
                 var timestamp = headers.next() ? headers.header().maxTimestamp() : -1;
                 known = timestamp < 0 ? OptionalLong.empty() : OptionalLong.of(timestamp);
+            } catch (DamagedLogException e) {
+                // The segment's age then counts from the next batch. Readers report the damage.
+                known = OptionalLong.empty();
             }
             activeFirstTimestampMillis = known;
         }

@@ -4,7 +4,9 @@ import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +14,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The new start is durable before anything goes (T1). The files are renamed at once, so that the log no longer has
 /// them, and unlinked after `file.delete.delay.ms`; readers that are in them keep them open.
+///
+/// Only a failed write poisons the log (L6). A failed read changes nothing.
 final class LogRetention {
     private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
@@ -24,6 +28,8 @@ final class LogRetention {
     private final LogAppender appender;
     private final LogProducers producers;
     private final RetentionClock clock = new RetentionClock();
+    /// The damaged segments that were logged.
+    private final Set<Long> reportedBaseOffsets = new HashSet<>();
 
     LogRetention(LogContext context, LogState state, LogSyncer syncer, LogAppender appender, LogProducers producers) {
         this.context = context;
@@ -48,7 +54,7 @@ final class LogRetention {
             var expired = new RetentionPolicy(context.config())
                     .expiredSegments(
                             segments,
-                            segment -> latestTimestamp(view, segment),
+                            segment -> ageStart(view, segment, nowMillis),
                             segment -> context.storage()
                                     .lastModifiedMillis(view.segment(segment).file()),
                             nowMillis,
@@ -62,13 +68,23 @@ final class LogRetention {
             expired = Math.max(expired, view.segmentIndexOf(view.logStartOffset()));
             return expired == 0
                     ? new RetentionOutcome(0, 0)
-                    : startAt(state.view().segment(expired).baseOffset());
-        } catch (LogPoisonedException e) {
-            throw e;
-        } catch (IOException e) {
-            throw state.failed(e);
+                    : startAtOrPoison(state.view().segment(expired).baseOffset());
         } catch (InternalError e) {
             throw state.poison(e);
+        }
+    }
+
+    /// The time from which a segment's age counts. A damaged one is as old as its file: no record that counts is later.
+    private OptionalLong ageStart(LogView view, int segment, long nowMillis) throws IOException {
+        try {
+            return latestTimestamp(view, segment);
+        } catch (DamagedLogException e) {
+            var damaged = view.segment(segment);
+            if (reportedBaseOffsets.add(damaged.baseOffset())) {
+                LOG.error("{}; retention goes by the time of the file", e.getMessage());
+            }
+            return OptionalLong.of(
+                    context.storage().lastModifiedMillis(damaged.file()).orElse(nowMillis));
         }
     }
 
@@ -88,21 +104,23 @@ final class LogRetention {
     }
 
     /// New files for indexes that readers found damaged.
-    private static void repairIndexes(LogView view) throws IOException {
+    private void repairIndexes(LogView view) throws IOException {
         for (var i = 0; i < view.segmentCount(); i++) {
             try {
                 view.segment(i).repairIndexes(view.endPosition(i));
-            } catch (CorruptLogException e) {
+            } catch (DamagedLogException e) {
                 LOG.error("{}: no index can be made", view.segment(i).file(), e);
+            } catch (IOException e) {
+                throw state.failed(e);
             }
         }
     }
 
     /// From the segments that are open anyway.
     private long newestTimestamp(LogView view, long nowMillis) throws IOException {
-        var newest = latestTimestamp(view, view.segmentCount() - 1);
+        var newest = ageStart(view, view.segmentCount() - 1, nowMillis);
         if (newest.isEmpty() && view.segmentCount() > 1) {
-            newest = latestTimestamp(view, view.segmentCount() - 2);
+            newest = ageStart(view, view.segmentCount() - 2, nowMillis);
         }
         if (newest.isEmpty()) {
             newest = context.storage().lastModifiedMillis(view.active().file());
@@ -121,8 +139,14 @@ final class LogRetention {
         if (offset.value() <= view.logStartOffset()) {
             return;
         }
+        startAtOrPoison(offset.value());
+    }
+
+    private RetentionOutcome startAtOrPoison(long offset) throws IOException {
         try {
-            startAt(offset.value());
+            return startAt(offset);
+        } catch (LogPoisonedException e) {
+            throw e;
         } catch (IOException e) {
             throw state.failed(e);
         } catch (InternalError e) {
@@ -141,6 +165,7 @@ final class LogRetention {
         }
         var gone = view.segmentIndexOf(offset);
         state.publish(view.withEpochs(epochs).startingAt(Math.max(offset, view.logStartOffset()), gone));
+        reportedBaseOffsets.removeIf(base -> base < view.segment(gone).baseOffset());
         var sizeBytes = 0L;
         try {
             for (var i = 0; i < gone; i++) {

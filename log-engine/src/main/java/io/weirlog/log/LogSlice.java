@@ -1,7 +1,6 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.BufferOverflowException;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// happens to the log in between cuts it short. Not for several threads at a time.
 public final class LogSlice implements AutoCloseable {
     private final AtomicReference<@Nullable Segment> segment;
-    private final Storage.@Nullable ReadableFile file;
+    private final @Nullable SegmentFile file;
     /// In place of the file, for what is in memory.
     private final @Nullable ByteBuffer memory;
 
@@ -25,7 +24,7 @@ public final class LogSlice implements AutoCloseable {
     private final Offset nextOffset;
 
     /// Takes over the caller's count on the segment.
-    LogSlice(Segment retained, Storage.ReadableFile file, int position, int length, long baseOffset, long nextOffset) {
+    LogSlice(Segment retained, SegmentFile file, int position, int length, long baseOffset, long nextOffset) {
         this.segment = new AtomicReference<>(retained);
         this.file = file;
         this.memory = null;

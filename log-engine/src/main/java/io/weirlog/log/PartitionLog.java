@@ -188,6 +188,7 @@ public final class PartitionLog implements AutoCloseable {
     /// have advanced by at most an hour, so that a clock that jumps ahead does not empty the log.
     ///
     /// @param highWatermark what is not wholly before it, or not before the first open transaction, stays (T1)
+    /// @throws LogPoisonedException if a write failed; after any other exception the log is as it was
     public RetentionOutcome applyRetention(long nowMillis, Offset highWatermark) throws IOException {
         return retention.apply(nowMillis, highWatermark);
     }

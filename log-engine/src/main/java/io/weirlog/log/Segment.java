@@ -45,6 +45,8 @@ final class Segment implements MappedIndexes.Owner {
     private volatile @Nullable SegmentIndexes indexes;
     /// Whether the index files hold what cannot be believed.
     private volatile boolean indexesDamaged;
+    /// Whether the batches could not be indexed anew. The segment then keeps its indexes: lookups validate each entry.
+    private volatile boolean batchesDamaged;
     /// Indexes that were replaced while readers may be in them. Under the segment's lock.
     private final List<SegmentIndexes> replacedIndexes = new ArrayList<>();
     /// Maps of a completed segment's indexes that nobody finds any more, but some may be in. Under the segment's
@@ -55,9 +57,11 @@ final class Segment implements MappedIndexes.Owner {
     /// Whether the log has let go of the segment, or is about to: then its files may have lost their names, and of
     /// those who are counted in none is the log.
     private volatile boolean leaving;
+    /// Why a leaving segment's files were not opened. Nobody may open them later: their names may be another's by then.
+    private volatile @Nullable DamagedLogException unopenable;
 
     private volatile @Nullable TransactionIndex transactions;
-    private volatile Storage.@Nullable ReadableFile reader;
+    private volatile @Nullable SegmentFile reader;
     private volatile Storage.@Nullable WritableFile writer;
 
     /// How far a completed segment goes.
@@ -164,9 +168,21 @@ final class Segment implements MappedIndexes.Owner {
     /// Opens everything that a reader may want, so that the names of the files can go.
     void openForReaders() throws IOException {
         leaving = true;
-        reader().keepOpen();
-        indexes();
+        unopenable = null;
+        try {
+            reader().keepOpen();
+            indexes();
+        } catch (DamagedLogException e) {
+            unopenable = e; // A damaged segment must be able to leave the log.
+        }
         transactions().openForReaders();
+    }
+
+    private void checkOpenable() throws DamagedLogException {
+        var failure = unopenable;
+        if (failure != null) {
+            throw new UnreadableLogException(file, 0, failure);
+        }
     }
 
     /// Says that the names of the files are about to go: those that a reader has open stay readable.
@@ -185,13 +201,14 @@ final class Segment implements MappedIndexes.Owner {
     }
 
     /// Locked, so that one of the threads that find the file closed opens it for all.
-    Storage.ReadableFile reader() throws IOException {
+    SegmentFile reader() throws IOException {
         var open = reader;
         if (open == null) {
             synchronized (this) {
                 open = reader;
                 if (open == null) {
-                    open = context.storage().openForRead(file);
+                    checkOpenable();
+                    open = SegmentFile.open(context.storage(), file);
                     reader = open;
                 }
             }
@@ -223,6 +240,7 @@ final class Segment implements MappedIndexes.Owner {
                 if (open != null) {
                     return open;
                 }
+                checkOpenable();
                 open = openIndexes();
                 indexes = open;
             }
@@ -311,7 +329,7 @@ final class Segment implements MappedIndexes.Owner {
 
     private synchronized void reject(SegmentIndexes seen, String reason, @Nullable InternalError error)
             throws IOException {
-        if (seen != indexes) {
+        if (seen != indexes || batchesDamaged) {
             return;
         }
         if (!indexesDamaged) {
@@ -326,9 +344,15 @@ final class Segment implements MappedIndexes.Owner {
             var rebuilt = indexFiles.buildInMemory(extent.sizeBytes());
             replacedIndexes.add(seen);
             indexes = rebuilt;
-        } catch (CorruptLogException e) {
-            LOG.error("{}: no index can be made", file, e);
+        } catch (DamagedLogException e) {
+            keepIndexes(e);
         }
+    }
+
+    private void keepIndexes(DamagedLogException damage) {
+        LOG.error("{}: no index can be made: {}", file, damage.getMessage());
+        batchesDamaged = true;
+        indexesDamaged = false;
     }
 
     /// Puts new index files in place of damaged ones; the old ones may be mapped. By the owner, of a segment
@@ -338,6 +362,15 @@ final class Segment implements MappedIndexes.Owner {
         var old = indexes;
         if (!indexesDamaged || old == null || replacedIndexes.size() >= 2 * REPLACEMENTS_MAX) {
             return;
+        }
+        if (completed == null) {
+            try {
+                // The old files go first, so the batches must be known to yield new ones.
+                indexFiles.buildInMemory(sizeBytes).close();
+            } catch (DamagedLogException e) {
+                keepIndexes(e);
+                return;
+            }
         }
         indexFiles.delete();
         var rebuilt = completed == null ? Optional.of(indexFiles.build(sizeBytes)) : indexFiles.buildSynced(sizeBytes);

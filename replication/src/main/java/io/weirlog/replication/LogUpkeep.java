@@ -20,6 +20,8 @@ final class LogUpkeep {
     private final ReplicaLog log;
     private final RoleKeeper roles;
     private final PublishedView published;
+    /// Whether the last pass failed, and was logged.
+    private boolean retentionFails;
 
     LogUpkeep(KeeperHost host, ReplicationClock clock, ReplicaLog log, RoleKeeper roles, PublishedView published) {
         this.host = host;
@@ -48,10 +50,16 @@ final class LogUpkeep {
                         openLog.logStartOffset());
             }
             roles.leader().ifPresent(LeaderRole::logStartMayHaveMoved);
+            retentionFails = false;
         } catch (SystemLimitException e) {
             LOG.warn("{}: retention comes to it another time: {}", host.name(), e.getMessage());
-        } catch (IOException e) {
+        } catch (LogPoisonedException e) {
             host.storageFailed(e);
+        } catch (IOException e) {
+            if (!retentionFails) {
+                LOG.error("{}: retention cannot read the log, and keeps trying", host.name(), e);
+            }
+            retentionFails = true;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.replication;
 
+import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.storage.DiskFull;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// out of service because              until
 /// a write or sync of its log failed   the node starts again (L6)
+/// damage prevented a write            the node starts again; its data directory stays in service
 /// its data directory failed           the node starts again
 /// its disk is full                    there is room: it goes on as what it is by then
 /// its log is damaged (L3)             nobody counts on this replica: an empty log takes its place
@@ -88,6 +90,11 @@ final class Outages {
             return;
         }
         awaitsRoom = false;
+        if (DamagedLogException.isCauseOf(failure) && !failed.hasSyncFailed()) {
+            LOG.error("{} takes no more writes: its log is damaged (L3)", host.name(), failure);
+            host.stop("the log is damaged and takes no more writes until the node restarts");
+            return;
+        }
         LOG.error("{} takes no more writes: its log failed (L6)", host.name(), failure);
         host.stop("the log failed and takes no more writes until the node restarts");
         services.failures().failed(failed, failure);

@@ -1,0 +1,58 @@
+package io.weirlog.log;
+
+import io.weirlog.log.storage.Storage;
+import io.weirlog.log.storage.SystemLimitException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
+
+/// A segment's file of batches, open for reads by any thread. It reports read errors as [UnreadableLogException], so
+/// that a step which both reads and writes does not take them for failed writes.
+final class SegmentFile implements Closeable {
+    private final Path path;
+    private final Storage.ReadableFile file;
+
+    private SegmentFile(Path path, Storage.ReadableFile file) {
+        this.path = path;
+        this.file = file;
+    }
+
+    static SegmentFile open(Storage storage, Path path) throws IOException {
+        try {
+            return new SegmentFile(path, storage.openForRead(path));
+        } catch (SystemLimitException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UnreadableLogException(path, 0, e);
+        }
+    }
+
+    /// See [Storage.ReadableFile#read].
+    void read(long position, ByteBuffer target) throws IOException {
+        try {
+            file.read(position, target);
+        } catch (SystemLimitException | ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UnreadableLogException(path, position, e);
+        }
+    }
+
+    /// See [Storage.ReadableFile#transferTo].
+    long transferTo(long position, long count, WritableByteChannel target) throws IOException {
+        return file.transferTo(position, count, target);
+    }
+
+    /// See [Storage.ReadableFile#keepOpen].
+    void keepOpen() throws IOException {
+        file.keepOpen();
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

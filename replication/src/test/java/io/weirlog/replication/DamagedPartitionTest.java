@@ -1,0 +1,79 @@
+package io.weirlog.replication;
+
+import static io.weirlog.replication.LonePartition.ID;
+import static io.weirlog.replication.LonePartition.SELF;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogConfig;
+import io.weirlog.record.BatchFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Damage concerns one partition, never its data directory.
+class DamagedPartitionTest {
+    private static final TopicPartition OTHER = new TopicPartition(ID.topicId(), 1);
+    /// One batch in each segment.
+    private static final LogConfig CONFIG =
+            LogConfig.builder().segmentBytes(400).build();
+
+    private final Path segment;
+
+    @AutoClose
+    private final LonePartition broker;
+
+    DamagedPartitionTest(@TempDir Path folder) throws IOException {
+        segment = folder.resolve("orders-0/00000000000000000000.log");
+        broker = new LonePartition(folder);
+    }
+
+    private void writeStopAndDamage(int batches) throws Exception {
+        broker.host(CONFIG);
+        for (var i = 0; i < batches; i++) {
+            broker.append();
+        }
+        broker.close();
+        var bytes = Files.readAllBytes(segment);
+        bytes[BatchFormat.LENGTH_AT] ^= 1;
+        Files.write(segment, bytes);
+    }
+
+    @Test
+    void retentionDeletesADamagedSegmentWhenItIsDue() throws Exception {
+        writeStopAndDamage(2);
+        Files.setLastModifiedTime(segment, FileTime.fromMillis(1));
+        broker.restart();
+        broker.host(CONFIG);
+        await(() -> !(broker.partitions().view(ID).orElseThrow() instanceof PartitionView.Leading leading)
+                || leading.log().logStartOffset().value() > 0);
+        assertEquals(2, broker.leading().log().logStartOffset().value());
+        assertInstanceOf(AppendResult.Appended.class, broker.append());
+    }
+
+    /// The active segment needs new indexes, and its batches cannot be indexed.
+    @Test
+    void anAppendThatDamagePreventsStopsOnlyItsPartition() throws Exception {
+        writeStopAndDamage(1);
+        Files.delete(segment.resolveSibling("00000000000000000000.index"));
+        broker.restart();
+        broker.host(CONFIG);
+        broker.append();
+        var partitions = broker.partitions();
+        await(() -> partitions.view(ID).orElseThrow() instanceof PartitionView.Failed);
+        // The owner has dealt with the failure once it answers the next append.
+        assertInstanceOf(AppendResult.NotAppended.class, broker.append());
+        partitions.assign(LonePartition.assignment(OTHER, List.of(SELF), Optional.of(SELF), 4, CONFIG));
+        assertTrue(partitions.awaitOpen(List.of(OTHER), 20_000));
+        assertInstanceOf(PartitionView.Leading.class, partitions.view(OTHER).orElseThrow());
+    }
+}
