@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
@@ -19,10 +20,10 @@ final class BatchCursor implements AutoCloseable {
     private final PartitionReading reading;
     private final Framed<ConsumeResponse> framed;
     private final Batch message;
-    private final ByteBuffer rest;
+    private final CheckedBatches batches;
     private final int sizeBytes;
+    /// The batch that is being read; null between two batches.
     private @Nullable RecordBatch batch;
-    private int batchStart;
     private @Nullable RecordReader reader;
     /// Of `batch`: one object for all of its records.
     private OptionalInt leaderEpoch = OptionalInt.empty();
@@ -32,9 +33,8 @@ final class BatchCursor implements AutoCloseable {
         this.framed = framed;
         this.message = framed.message().getBatch();
         this.sizeBytes = framed.payload().length();
-        this.rest = framed.payload() instanceof ReceivedPayload received
-                ? received.buffer().duplicate()
-                : ByteBuffer.allocate(0);
+        var bytes = framed.payload() instanceof ReceivedPayload received ? received.buffer() : ByteBuffer.allocate(0);
+        this.batches = new CheckedBatches(bytes, message.getBaseOffset(), message.getNextOffset());
         reading.began();
     }
 
@@ -58,48 +58,39 @@ final class BatchCursor implements AutoCloseable {
         try {
             return read(records, recordsMax);
         } catch (RuntimeException | Error e) {
-            if (reader != null) {
-                reader = null;
-                rest.position(batchStart);
-            }
+            reader = null;
             throw e;
         }
     }
 
     private boolean read(List<ConsumerRecord> records, int recordsMax) throws MalformedBatchException {
         while (records.size() < recordsMax) {
-            if (reader == null && !openNext()) {
-                reading.finished(message.getNextOffset());
-                return true;
+            if (batch == null) {
+                if (!batches.hasNext()) {
+                    reading.finished(message.getNextOffset());
+                    return true;
+                }
+                batch = batches.next();
             }
-            if (reader != null && batch != null && !readRecord(reader, records)) {
+            if (!readNext(batch, records)) {
                 reading.passed(batch.nextOffset(), leaderEpoch);
+                batch = null;
                 reader = null;
             }
         }
         return false;
     }
 
-    private boolean openNext() throws MalformedBatchException {
-        while (rest.hasRemaining()) {
-            var next = RecordBatch.parse(rest);
-            var start = rest.position();
-            if (next.isControl() || isAborted(next) || next.nextOffset() <= reading.position()) {
-                reading.passed(next.nextOffset(), epochOf(next));
-                rest.position(start + next.sizeBytes());
-                continue;
+    /// False if the batch has no more records for this consumer.
+    private boolean readNext(RecordBatch current, List<ConsumerRecord> records) throws MalformedBatchException {
+        if (reader == null) {
+            leaderEpoch = epochOf(current);
+            if (current.isControl() || isAborted(current) || current.nextOffset() <= reading.position()) {
+                return false;
             }
-            if (!next.crcIsValid()) {
-                throw new MalformedBatchException("the checksum of " + next + " is wrong");
-            }
-            reader = RecordReader.open(next, DECOMPRESSED_BYTES_MAX);
-            batch = next;
-            leaderEpoch = epochOf(next);
-            batchStart = start;
-            rest.position(start + next.sizeBytes());
-            return true;
+            reader = RecordReader.open(current, DECOMPRESSED_BYTES_MAX);
         }
-        return false;
+        return readRecord(reader, records);
     }
 
     /// Whether readers of committed records are not to see it. The broker tells that to them alone.
