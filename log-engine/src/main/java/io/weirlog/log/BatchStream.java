@@ -1,6 +1,8 @@
 package io.weirlog.log;
 
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.OffsetOrder;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +14,7 @@ final class BatchStream {
     /// What the processor's cache holds while it is checked, looked through and copied.
     private static final int READ_BYTES = 256 << 10;
 
+    private final LogView view;
     /// Outside the heap: the JDK would read there first, and copy.
     private ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
     private SegmentFile file;
@@ -21,25 +24,25 @@ final class BatchStream {
     private int at;
     private int next;
     private int end;
-    private long nextOffset;
+    private OffsetOrder order;
 
-    /// Begins with the first batches of a segment.
-    ///
-    /// @param sizeBytes where they end
-    BatchStream(Segment segment, int sizeBytes) throws IOException {
-        this.file = segment.reader();
-        this.path = segment.file();
-        start(segment, sizeBytes);
+    /// It has no batches until [#start] is called.
+    BatchStream(LogView view) throws IOException {
+        this.view = view;
+        this.file = view.segment(0).reader();
+        this.path = view.segment(0).file();
+        this.order = new OffsetOrder(0, 0);
     }
 
-    /// Goes on with another segment.
-    void start(Segment segment, int sizeBytes) throws IOException {
+    /// Goes on with another segment of the view, which the caller has retained.
+    void start(int segmentIndex) throws IOException {
+        var segment = view.segment(segmentIndex);
         file = segment.reader();
         path = segment.file();
         bufferAt = 0;
         next = 0;
-        end = sizeBytes;
-        nextOffset = segment.baseOffset();
+        end = view.endPosition(segmentIndex);
+        order = new OffsetOrder(segment.baseOffset(), view.endOffset(segmentIndex));
         buffer.limit(0);
     }
 
@@ -61,13 +64,26 @@ final class BatchStream {
         if (batch.magic() != BatchFormat.MAGIC || !batch.crcIsValid()) {
             throw new CorruptLogException(path, at, "a batch's CRC is wrong");
         }
-        if (batch.baseOffset() < nextOffset || batch.lastOffsetDelta() < 0) {
-            throw new CorruptLogException(
-                    path, at, "a batch begins at offset " + batch.baseOffset() + ", expected " + nextOffset);
-        }
         next = at + sizeBytes;
-        nextOffset = batch.nextOffset();
+        validatePlace();
         return true;
+    }
+
+    private void validatePlace() throws IOException {
+        var successorOffset = Long.MAX_VALUE;
+        if (order.followsGap(batch()) && end - next >= Long.BYTES) {
+            need(next - at + Long.BYTES);
+            successorOffset = buffer.getLong(next - bufferAt);
+        }
+        try {
+            order.take(batch(), successorOffset);
+        } catch (MalformedBatchException e) {
+            throw corrupt(String.valueOf(e.getMessage()));
+        }
+        var wrongEpoch = view.epochs().problemOf(batch());
+        if (wrongEpoch.isPresent()) {
+            throw corrupt(wrongEpoch.get());
+        }
     }
 
     /// The current batch; valid until the next step.

@@ -28,7 +28,7 @@ final class Compactor {
         this.retained = retained;
         this.transactions = transactions;
         this.pace = pace;
-        this.batches = new BatchStream(retained.segments().getFirst(), 0);
+        this.batches = new BatchStream(retained.view());
     }
 
     CleaningOutcome clean(
@@ -75,7 +75,7 @@ final class Compactor {
     private long fill(OffsetMap map, long from, long end) throws IOException, InterruptedException {
         var view = retained.view();
         for (var i = view.segmentIndexOf(from); i < retained.segments().size(); i++) {
-            batches.start(retained.segments().get(i), view.endPosition(i));
+            batches.start(i);
             while (batches.next()) {
                 var batch = batches.batch();
                 took(batch.sizeBytes());
@@ -145,7 +145,7 @@ final class Compactor {
         var bytes = group.stream().mapToLong(CompactionPolicy.Extent::sizeBytes).sum();
         try (var cleaned = new CleanedSegment(context, group.getFirst().baseOffset(), bytes)) {
             for (var i = first; i < first + group.size(); i++) {
-                batches.start(retained.segments().get(i), retained.view().endPosition(i));
+                batches.start(i);
                 copy(filter, cleaned);
                 cleaned.add(retained.segments().get(i).transactions().endingFrom(filter.mappedEnd()));
             }

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,14 @@ record EpochHistory(List<Entry> entries) {
             }
         }
         return Optional.empty();
+    }
+
+    /// What is wrong with a batch's leader epoch, which its CRC leaves out; empty if it is that of its offset.
+    Optional<String> problemOf(RecordBatch batch) {
+        return epochAt(new Offset(batch.baseOffset()))
+                .filter(known -> known.value() != batch.leaderEpoch())
+                .map(known -> "a batch at offset " + batch.baseOffset() + " is of epoch " + batch.leaderEpoch()
+                        + ", by the checkpoint it must be " + known);
     }
 
     Optional<Offset> startOf(LeaderEpoch epoch) {

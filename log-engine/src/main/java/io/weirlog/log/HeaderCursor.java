@@ -1,13 +1,19 @@
 package io.weirlog.log;
 
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.OffsetOrder;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.zip.CRC32C;
 
 /// Walks over the headers of the batches that lie in a part of a segment, by their lengths; the records between them
 /// are not read, or only because they are near.
+///
+/// Each step validates the length, the format and the offsets ([OffsetOrder]). The other fields of a header are
+/// unchecked until [#validateCrc] or [#readBatch].
 final class HeaderCursor implements AutoCloseable {
     private static final int WINDOW_BYTES = 4096;
 
@@ -15,26 +21,55 @@ final class HeaderCursor implements AutoCloseable {
     private final Path path;
     private final int start;
     private final int end;
-    private final ByteBuffer window = ChunkPool.DIRECT.take();
+    private final long endOffset;
+    private final ByteBuffer window;
+    private OffsetOrder order;
     private int windowAt;
     private int at;
     private int next;
 
+    /// From the front of a segment whose end offset is not at hand.
+    HeaderCursor(Segment segment, int end) throws IOException {
+        this(segment, 0, end, Long.MAX_VALUE);
+    }
+
     /// @param start where a batch begins
     /// @param end where a batch ends
-    HeaderCursor(SegmentFile file, Path path, int start, int end) {
-        this.file = file;
-        this.path = path;
+    /// @param endOffset no batch before `end` ends after it
+    HeaderCursor(Segment segment, int start, int end, long endOffset) throws IOException {
+        this.file = segment.reader();
+        this.path = segment.file();
         this.start = start;
         this.end = end;
+        // An index entry holds an offset relative to the segment, in 32 bits.
+        this.endOffset = segment.baseOffset() + Math.min(endOffset - segment.baseOffset(), Integer.MAX_VALUE + 1L);
+        this.order = new OffsetOrder(segment.baseOffset(), this.endOffset);
         this.next = start;
-        window.limit(0);
+        this.window = ChunkPool.DIRECT.take().limit(0);
+    }
+
+    /// Says that the batches before the next one end at this offset.
+    void continueAt(long offset) {
+        order = new OffsetOrder(offset, endOffset);
     }
 
     /// Moves to the next batch; false at the end.
     ///
-    /// @throws CorruptLogException if there is no batch that fits before the end
+    /// @throws CorruptLogException if there is no batch that fits before the end and between its neighbours
     boolean next() throws IOException {
+        if (!step()) {
+            return false;
+        }
+        var header = header();
+        try {
+            order.take(header, order.followsGap(header) ? successorOffset() : Long.MAX_VALUE);
+        } catch (MalformedBatchException e) {
+            throw corrupt(e);
+        }
+        return true;
+    }
+
+    private boolean step() throws IOException {
         if (next == end) {
             return false;
         }
@@ -42,31 +77,91 @@ final class HeaderCursor implements AutoCloseable {
         if (end - at < BatchFormat.HEADER_BYTES) {
             throw new CorruptLogException(path, at, "a batch header is cut off");
         }
-        if (at < windowAt || at + BatchFormat.HEADER_BYTES > windowAt + window.limit()) {
+        if (!isInWindow(at, BatchFormat.HEADER_BYTES)) {
             windowAt = at;
             window.clear().limit(Math.min(WINDOW_BYTES, end - at));
             file.read(at, window);
             window.flip();
         }
-        var sizeBytes = header().sizeBytes();
+        var header = header();
+        var sizeBytes = header.sizeBytes();
         if (sizeBytes < BatchFormat.HEADER_BYTES || sizeBytes > end - at) {
             throw new CorruptLogException(path, at, "a batch claims " + sizeBytes + " of " + (end - at) + " bytes");
+        }
+        if (header.magic() != BatchFormat.MAGIC) {
+            throw new CorruptLogException(path, at, "a batch has the format (magic) " + header.magic());
         }
         next = at + sizeBytes;
         return true;
     }
 
+    private boolean isInWindow(int position, int bytes) {
+        return position >= windowAt && bytes <= window.limit() - (position - windowAt);
+    }
+
+    private long successorOffset() throws IOException {
+        if (end - next < Long.BYTES) {
+            return Long.MAX_VALUE;
+        }
+        if (isInWindow(next, Long.BYTES)) {
+            return window.getLong(next - windowAt);
+        }
+        var baseOffset = ByteBuffer.allocate(Long.BYTES);
+        file.read(next, baseOffset);
+        return baseOffset.getLong(0);
+    }
+
     /// Whether the next batch, if there is one, ends with this offset. It stays the next one.
     boolean nextEndsWith(long lastOffset) throws IOException {
         try {
-            if (!next()) {
+            if (!step()) {
                 return false;
             }
         } catch (CorruptLogException e) {
             return false; // Whoever steps on it will be told.
         }
         next = at;
-        return header().magic() == BatchFormat.MAGIC && header().lastOffset() == lastOffset;
+        if (header().lastOffset() != lastOffset) {
+            return false;
+        }
+        continueAt(header().baseOffset()); // The index entry confirms it.
+        return true;
+    }
+
+    /// Validates the current batch's CRC. It reads in pieces, because a damaged length may claim a whole segment.
+    void validateCrc() throws IOException {
+        if (!(isInWindow(at, next - at) ? header().crcIsValid() : computeCrc() == header().crc())) {
+            throw wrongCrc();
+        }
+    }
+
+    private long computeCrc() throws IOException {
+        var crc = new CRC32C();
+        file.readInChunks(at + BatchFormat.ATTRIBUTES_AT, next, crc::update);
+        return crc.getValue();
+    }
+
+    /// The whole current batch, with a valid CRC.
+    RecordBatch readBatch() throws IOException {
+        if (next - at > ChunkPool.CHUNK_BYTES) {
+            validateCrc(); // Before the length decides how much memory is taken.
+        }
+        var bytes = ByteBuffer.allocate(next - at);
+        file.read(at, bytes);
+        var batch = RecordBatch.of(bytes.flip());
+        if (batch.sizeBytes() != next - at || !batch.crcIsValid()) {
+            throw wrongCrc();
+        }
+        return batch;
+    }
+
+    private CorruptLogException wrongCrc() {
+        return new CorruptLogException(path, at, "a batch's CRC is wrong");
+    }
+
+    /// The exception for a problem of the current batch.
+    CorruptLogException corrupt(MalformedBatchException problem) {
+        return new CorruptLogException(path, at, String.valueOf(problem.getMessage()));
     }
 
     /// Where the walk began.

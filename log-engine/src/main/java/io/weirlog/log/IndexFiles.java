@@ -110,7 +110,7 @@ final class IndexFiles {
         if (found.times().entries() > 0 || sizeBytes == 0) {
             return true;
         }
-        try (var headers = new HeaderCursor(segment.reader(), segment.file(), 0, sizeBytes)) {
+        try (var headers = new HeaderCursor(segment, sizeBytes)) {
             while (headers.next()) {
                 // Those that compaction has emptied are not indexed by time.
                 if (headers.header().recordCount() > 0) {
@@ -165,16 +165,9 @@ final class IndexFiles {
     }
 
     private SegmentIndexes fill(SegmentIndexes empty, int sizeBytes) throws IOException {
-        var next = segment.baseOffset();
-        try (var headers = new HeaderCursor(segment.reader(), segment.file(), 0, sizeBytes)) {
+        try (var headers = new HeaderCursor(segment, sizeBytes)) {
             while (headers.next()) {
-                var header = headers.header();
-                if (header.baseOffset() < next || header.lastOffsetDelta() < 0) {
-                    throw new CorruptLogException(
-                            segment.file(), headers.position(), "a batch begins at offset " + header.baseOffset());
-                }
-                empty.add(header, headers.position());
-                next = header.nextOffset();
+                empty.add(headers.header(), headers.position());
             }
             return empty;
         } catch (IOException | RuntimeException | InternalError e) {

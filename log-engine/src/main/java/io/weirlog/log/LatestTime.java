@@ -2,10 +2,8 @@ package io.weirlog.log;
 
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /// The latest time of the records that a view of a log has before some offset. A completed segment's last index entry
 /// tells it; only where the log begins or where the offset is are headers walked over.
@@ -26,31 +24,24 @@ final class LatestTime {
     /// @param index of a segment that is held
     /// @return in milliseconds, or [#NONE]
     long ofSegment(int index) throws IOException {
-        var segment = view.segment(index);
-        if (segment.baseOffset() < view.logStartOffset()) {
-            return walk(
-                    index,
-                    new SegmentLookup(segment, view.endPosition(index), end(index)).walkFrom(view.logStartOffset()));
+        var lookup = SegmentLookup.in(view, index);
+        if (view.segment(index).baseOffset() < view.logStartOffset()) {
+            return walk(lookup.walkFrom(view.logStartOffset()));
         }
         return index < view.segmentCount() - 1 && view.endOffset(index) <= upTo
-                ? SegmentLookup.in(view, index).latestTimestampMillis().orElse(NONE)
-                : walk(
-                        index,
-                        new SegmentLookup(segment, view.endPosition(index), end(index)).walkFromTime(Long.MAX_VALUE));
+                ? lookup.latestTimestampMillis().orElse(NONE)
+                : walk(lookup.before(upTo).walkFromTime(Long.MAX_VALUE));
     }
 
-    private long end(int index) {
-        return Math.min(upTo, view.endOffset(index));
-    }
-
-    private long walk(int index, HeaderCursor walk) throws IOException {
+    private long walk(HeaderCursor walk) throws IOException {
         var latest = NONE;
         try (var headers = walk) {
             while (headers.next() && headers.header().baseOffset() < upTo) {
+                headers.validateCrc();
                 var header = headers.header();
                 if (header.lastOffset() >= view.logStartOffset() && header.maxTimestamp() > latest) {
                     latest = header.baseOffset() < view.logStartOffset()
-                            ? Math.max(latest, ofRecords(view.segment(index), headers))
+                            ? Math.max(latest, ofRecords(headers))
                             : header.maxTimestamp();
                 }
             }
@@ -59,12 +50,10 @@ final class LatestTime {
     }
 
     /// Of a batch that has records before the log's start.
-    private long ofRecords(Segment segment, HeaderCursor headers) throws IOException {
-        var batch = ByteBuffer.allocate(headers.endPosition() - headers.position());
-        segment.reader().read(headers.position(), batch);
+    private long ofRecords(HeaderCursor headers) throws IOException {
         var latest = NONE;
         try {
-            var records = RecordReader.open(RecordBatch.parse(batch.flip()), decompressedBytesMax);
+            var records = RecordReader.open(headers.readBatch(), decompressedBytesMax);
             while (records.next()) {
                 if (records.offset() >= view.logStartOffset()) {
                     latest = Math.max(latest, records.timestampMillis());
@@ -72,7 +61,7 @@ final class LatestTime {
             }
             return latest;
         } catch (MalformedBatchException e) {
-            throw new CorruptLogException(segment.file(), headers.position(), String.valueOf(e.getMessage()));
+            throw headers.corrupt(e);
         }
     }
 }

@@ -40,7 +40,7 @@ final class LogAppender {
         var known = activeFirstTimestampMillis;
         if (known == null) {
             var active = view.active();
-            try (var headers = new HeaderCursor(active.reader(), active.file(), 0, view.activeBytes())) {
+            try (var headers = new HeaderCursor(active, view.activeBytes())) {
                 var timestamp = headers.next() ? headers.header().maxTimestamp() : -1;
                 known = timestamp < 0 ? OptionalLong.empty() : OptionalLong.of(timestamp);
             } catch (DamagedLogException e) {

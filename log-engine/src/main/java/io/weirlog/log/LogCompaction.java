@@ -117,7 +117,7 @@ public final class LogCompaction {
         if (!segment.retain()) {
             return OptionalLong.empty();
         }
-        try (var headers = new HeaderCursor(segment.reader(), segment.file(), 0, view.endPosition(index))) {
+        try (var headers = SegmentLookup.in(view, index).walk()) {
             return headers.next() && headers.header().maxTimestamp() >= 0
                     ? OptionalLong.of(headers.header().maxTimestamp())
                     : OptionalLong.empty();

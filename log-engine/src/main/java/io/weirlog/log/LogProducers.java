@@ -4,7 +4,6 @@ import io.weirlog.common.Invariant;
 import io.weirlog.log.ProducerVerdict.Accepted;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -135,23 +134,16 @@ final class LogProducers {
     /// @return the transactions that they abort
     static List<AbortedTransaction> replay(Part part, long from, long end, ProducerTable table) throws IOException {
         var aborted = new ArrayList<AbortedTransaction>();
-        var segment = part.segment();
-        try (var headers = new HeaderCursor(segment.reader(), segment.file(), 0, part.endPosition())) {
+        try (var headers = new HeaderCursor(part.segment(), 0, part.endPosition(), part.endOffset())) {
             while (headers.next() && headers.header().baseOffset() < end) {
                 var header = headers.header();
                 if (header.baseOffset() >= from && header.hasProducer()) {
-                    table.take(header.isControl() ? whole(segment, headers) : header)
+                    table.take(header.isControl() ? headers.readBatch() : header)
                             .ifPresent(aborted::add);
                     table.forgetSurplus();
                 }
             }
         }
         return aborted;
-    }
-
-    private static RecordBatch whole(Segment segment, HeaderCursor headers) throws IOException {
-        var bytes = ByteBuffer.allocate(headers.endPosition() - headers.position());
-        segment.reader().read(headers.position(), bytes);
-        return RecordBatch.of(bytes.flip());
     }
 }

@@ -107,81 +107,21 @@ final class LogReader {
         if (from >= upTo) {
             return Optional.of(LogSlice.empty(from));
         }
-        // More than one turn only if a compacted segment has nothing left at or after the offset.
-        for (var index = view.segmentIndexOf(from); index < view.segmentCount(); index++) {
-            var segment = view.segment(index);
-            if (view.endPosition(index) == 0 || segment.baseOffset() >= upTo) {
-                continue;
-            }
-            if (!segment.retain()) {
-                return Optional.empty();
-            }
-            var found = Optional.<LogSlice>empty();
-            try {
-                found = slice(view, index, from, maxBytes, upTo);
-            } finally {
-                // A slice keeps the count until it is closed.
-                if (found.isEmpty()) {
-                    segment.release();
-                }
-            }
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        return Optional.of(LogSlice.empty(upTo));
-    }
-
-    /// Empty if the segment has no batch with records at or after `from` and before `upTo`.
-    private static Optional<LogSlice> slice(LogView view, int index, long from, int maxBytes, long upTo)
-            throws IOException {
+        var index = view.segmentIndexOf(from);
         var segment = view.segment(index);
-        var end = view.endPosition(index);
-        var latest = view.latest();
-        // Whoever keeps up need not look for it.
-        if (from == latest.baseOffset() && upTo == view.logEndOffset() && end - latest.position() <= maxBytes) {
-            return Optional.of(
-                    new LogSlice(segment, segment.reader(), latest.position(), end - latest.position(), from, upTo));
+        if (!segment.retain()) {
+            return Optional.empty();
         }
-        var lookup = SegmentLookup.in(view, index);
-        try (var headers = lookup.walkFrom(from)) {
-            do {
-                if (!headers.next()) {
-                    return Optional.empty();
-                }
-            } while (headers.header().lastOffset() < from);
-            var baseOffset = headers.header().baseOffset();
-            if (baseOffset >= upTo) {
-                return Optional.empty();
-            }
-            var start = headers.position();
-            var wanted = (int) Math.min((long) start + maxBytes, end);
-            // The usual case of a reader that keeps up: everything that there is fits.
-            var stop = wanted == end && upTo >= view.endOffset(index)
-                    ? new Stop(end, view.endOffset(index))
-                    : lastStop(lookup, headers, wanted, upTo);
-            return Optional.of(new LogSlice(
-                    segment, segment.reader(), start, stop.position() - start, baseOffset, stop.nextOffset()));
-        }
-    }
-
-    /// A place between two batches.
-    private record Stop(int position, long nextOffset) {}
-
-    /// The last place after the batch at `first` that is neither beyond the wanted position nor beyond `upTo`; the
-    /// end of that batch, if even this is beyond.
-    private static Stop lastStop(SegmentLookup lookup, HeaderCursor first, int wanted, long upTo) throws IOException {
-        var stop = new Stop(first.endPosition(), first.header().nextOffset());
-        try (var headers = lookup.walkNear(stop.position(), wanted, upTo)) {
-            while (headers.next()) {
-                var header = headers.header();
-                if (header.baseOffset() >= upTo || headers.endPosition() > wanted) {
-                    return new Stop(headers.position(), header.baseOffset());
-                }
-                stop = new Stop(headers.endPosition(), header.nextOffset());
+        var found = Optional.<LogSlice>empty();
+        try {
+            found = new SliceSearch(view, index, maxBytes, upTo).from(from);
+        } finally {
+            // A slice keeps the count until it is closed.
+            if (found.isEmpty()) {
+                segment.release();
             }
         }
-        return stop;
+        return found.isPresent() ? found : Optional.of(LogSlice.empty(upTo));
     }
 
     /// See [PartitionLog#abortedTransactions].
@@ -297,7 +237,6 @@ final class LogReader {
 
     private Optional<TimestampAndOffset> findInSegment(LogView view, int index, long timestampMillis)
             throws IOException {
-        var segment = view.segment(index);
         var lookup = SegmentLookup.in(view, index);
         var isCompleted = index < view.segmentCount() - 1;
         if (isCompleted && lookup.latestTimestampMillis().orElse(-1) < timestampMillis) {
@@ -305,24 +244,23 @@ final class LogReader {
         }
         try (var headers = lookup.walkFromTime(timestampMillis)) {
             while (headers.next()) {
-                if (headers.header().maxTimestamp() >= timestampMillis) {
-                    var found = findInBatch(segment, headers, timestampMillis, view.logStartOffset());
-                    if (found.isPresent()) {
-                        return found;
-                    }
+                if (headers.header().maxTimestamp() < timestampMillis) {
+                    headers.validateCrc(); // A damaged time would hide the record that is searched for.
+                    continue;
+                }
+                var found = findInBatch(headers, timestampMillis, view.logStartOffset());
+                if (found.isPresent()) {
+                    return found;
                 }
             }
         }
         return Optional.empty();
     }
 
-    private Optional<TimestampAndOffset> findInBatch(
-            Segment segment, HeaderCursor headers, long timestampMillis, long logStartOffset) throws IOException {
-        var batch = ByteBuffer.allocate(headers.endPosition() - headers.position());
-        segment.reader().read(headers.position(), batch);
+    private Optional<TimestampAndOffset> findInBatch(HeaderCursor headers, long timestampMillis, long logStartOffset)
+            throws IOException {
         try {
-            var records = RecordReader.open(
-                    RecordBatch.parse(batch.flip()), context.config().decompressedBytesMax());
+            var records = RecordReader.open(headers.readBatch(), context.config().decompressedBytesMax());
             while (records.next()) {
                 if (records.timestampMillis() >= timestampMillis && records.offset() >= logStartOffset) {
                     return Optional.of(new TimestampAndOffset(records.timestampMillis(), new Offset(records.offset())));
@@ -330,7 +268,7 @@ final class LogReader {
             }
             return Optional.empty();
         } catch (MalformedBatchException e) {
-            throw new CorruptLogException(segment.file(), headers.position(), String.valueOf(e.getMessage()));
+            throw headers.corrupt(e);
         }
     }
 }

@@ -176,8 +176,11 @@ final class LogTruncator {
     private void cut(Cut cut, long syncedOffsetMax, EpochHistory epochs) throws IOException {
         syncer.exclusively(() -> {
             syncer.lowerTo(syncedOffsetMax);
-            writeEpochs(epochs);
-            var view = state.view();
+            if (!epochs.equals(state.view().epochs())) {
+                EpochFile.write(context.storage(), context.directory(), epochs);
+            }
+            // Published only with the cut: readers compare each batch with the epochs of their view.
+            var view = state.view().withEpochs(epochs);
             view.segment(cut.segmentIndex()).openForReaders();
             cutSegment(view, cut);
             var last = view.segmentCount() - 1;

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /// A segment's file of batches, open for reads by any thread. It reports read errors as [UnreadableLogException], so
 /// that a step which both reads and writes does not take them for failed writes.
@@ -38,6 +39,19 @@ final class SegmentFile implements Closeable {
             throw e;
         } catch (IOException e) {
             throw new UnreadableLogException(path, position, e);
+        }
+    }
+
+    /// Reads the bytes from `from` to `to` in pieces. Each piece is valid only during its call.
+    void readInChunks(long from, long to, Consumer<ByteBuffer> reader) throws IOException {
+        var chunk = ChunkPool.DIRECT.take();
+        try {
+            for (var at = from; at < to; at += ChunkPool.CHUNK_BYTES) {
+                read(at, chunk.clear().limit((int) Math.min(ChunkPool.CHUNK_BYTES, to - at)));
+                reader.accept(chunk.flip());
+            }
+        } finally {
+            ChunkPool.DIRECT.giveBack(chunk);
         }
     }
 

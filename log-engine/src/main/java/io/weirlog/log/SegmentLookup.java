@@ -22,6 +22,8 @@ final class SegmentLookup {
     private final Indexes source;
     private final int end;
     private final long endOffset;
+    /// Searches by time ignore the entries from this offset on.
+    private final long searchedEndOffset;
 
     @FunctionalInterface
     private interface Indexes {
@@ -31,14 +33,15 @@ final class SegmentLookup {
     /// @param end where the view's last batch of this segment ends
     /// @param endOffset one past the view's last offset in this segment
     SegmentLookup(Segment segment, int end, long endOffset) {
-        this(segment, segment::indexes, end, endOffset);
+        this(segment, segment::indexes, end, endOffset, endOffset);
     }
 
-    private SegmentLookup(Segment segment, Indexes source, int end, long endOffset) {
+    private SegmentLookup(Segment segment, Indexes source, int end, long endOffset, long searchedEndOffset) {
         this.segment = segment;
         this.source = source;
         this.end = end;
         this.endOffset = endOffset;
+        this.searchedEndOffset = searchedEndOffset;
     }
 
     /// Of the whole of a segment that is part of a view.
@@ -46,9 +49,14 @@ final class SegmentLookup {
         return new SegmentLookup(view.segment(index), view.endPosition(index), view.endOffset(index));
     }
 
+    /// The same segment, for searches by time among the records before an offset.
+    SegmentLookup before(long offset) {
+        return new SegmentLookup(segment, source, end, endOffset, Math.min(offset, endOffset));
+    }
+
     /// Whether the segment can go on with these indexes: their last entries fit its batches.
     static boolean canBeContinued(Segment segment, SegmentIndexes found, int end, long endOffset) throws IOException {
-        var lookup = new SegmentLookup(segment, () -> found, end, endOffset);
+        var lookup = new SegmentLookup(segment, () -> found, end, endOffset, endOffset);
         var offsets = found.offsets().entries();
         return (offsets == 0 || lookup.isTrue(found.offsets(), offsets - 1)) && lookup.endsWithLatest(found.times());
     }
@@ -69,7 +77,7 @@ final class SegmentLookup {
 
     /// @param position where a batch begins, or the end
     HeaderCursor walkAt(int position) throws IOException {
-        return new HeaderCursor(segment.reader(), segment.file(), position, end);
+        return new HeaderCursor(segment, position, end, endOffset);
     }
 
     private interface Search {
@@ -148,7 +156,7 @@ final class SegmentLookup {
         var times = indexes.times();
         var count = times.countUpTo(timestampMillis);
         // The owner may have gone on since the view was made.
-        while (count > 0 && times.offset(count - 1) >= endOffset) {
+        while (count > 0 && times.offset(count - 1) >= searchedEndOffset) {
             count--;
         }
         if (count == 0) {
@@ -218,6 +226,7 @@ final class SegmentLookup {
             while (bytes < bytesMax && headers.next()) {
                 var header = headers.header();
                 if (header.recordCount() > 0 && header.maxTimestamp() > times.lastTimestampMillis()) {
+                    headers.validateCrc();
                     return true;
                 }
                 bytes += header.baseOffset() > times.lastOffset() ? header.sizeBytes() : 0;
@@ -238,7 +247,12 @@ final class SegmentLookup {
             while (headers.next()) {
                 var header = headers.header();
                 if (header.lastOffset() >= offset) {
-                    return header.baseOffset() <= offset && header.maxTimestamp() == maxTimestampMillis;
+                    var fits = header.baseOffset() <= offset && header.maxTimestamp() == maxTimestampMillis;
+                    if (!fits) {
+                        // The index may be the sound one: a new one would take its times from the damaged batch.
+                        headers.validateCrc();
+                    }
+                    return fits;
                 }
             }
             return false;

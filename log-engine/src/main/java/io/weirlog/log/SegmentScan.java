@@ -118,11 +118,6 @@ final class SegmentScan {
         if (batch.leaderEpoch() < lastEpoch) {
             return Optional.of("a batch of epoch " + batch.leaderEpoch() + " follows one of epoch " + lastEpoch);
         }
-        var known = knownEpochs.flatMap(history -> history.epochAt(new Offset(base)));
-        if (known.isPresent() && known.get().value() != batch.leaderEpoch()) {
-            return Optional.of("a batch at offset " + base + " is of epoch " + batch.leaderEpoch()
-                    + ", by the checkpoint it must be " + known.get());
-        }
-        return Optional.empty();
+        return knownEpochs.flatMap(history -> history.problemOf(batch));
     }
 }

@@ -2,9 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
-import io.weirlog.record.RecordBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,13 +96,7 @@ final class UncleanStart {
                 if (headers.header().lastOffset() < syncedEnd) {
                     continue;
                 }
-                var batch = ByteBuffer.allocate(headers.endPosition() - headers.position());
-                segment.reader().read(headers.position(), batch);
-                if (!RecordBatch.of(batch.flip()).crcIsValid()) {
-                    throw new CorruptLogException(
-                            segment.file(), headers.position(), "a batch changed while it was recovered");
-                }
-                segment.writer().write(headers.position(), batch);
+                segment.writer().write(headers.position(), headers.readBatch().slice());
             }
         }
     }

@@ -1,0 +1,126 @@
+package io.weirlog.log;
+
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/// Finds the bytes of one read in one segment, which the caller has retained.
+///
+/// It validates the headers at both ends of the slice, because they decide which offsets the reader skips. The batches
+/// between them are not read here: whoever decodes them validates them.
+final class SliceSearch {
+    private final LogView view;
+    private final int index;
+    private final Segment segment;
+    private final int maxBytes;
+    private final long upTo;
+
+    /// A place between two batches.
+    private record Stop(int position, long nextOffset) {}
+
+    SliceSearch(LogView view, int index, int maxBytes, long upTo) {
+        this.view = view;
+        this.index = index;
+        this.segment = view.segment(index);
+        this.maxBytes = maxBytes;
+        this.upTo = upTo;
+    }
+
+    /// Empty if compaction has left no batch between `from` and `upTo`.
+    ///
+    /// @param from an offset of this segment
+    Optional<LogSlice> from(long from) throws IOException {
+        var end = view.endPosition(index);
+        var latest = view.latest();
+        // Whoever keeps up need not look for it.
+        if (from == latest.baseOffset() && upTo == view.logEndOffset() && end - latest.position() <= maxBytes) {
+            validateLatest(latest);
+            return Optional.of(slice(latest.position(), from, new Stop(end, upTo)));
+        }
+        var lookup = SegmentLookup.in(view, index);
+        try (var headers = lookup.walkFrom(from)) {
+            moveTo(from, lookup, headers);
+            var baseOffset = headers.header().baseOffset();
+            if (baseOffset >= upTo) {
+                return Optional.empty();
+            }
+            validateEpoch(headers.header(), headers.position());
+            var start = headers.position();
+            var wanted = (int) Math.min((long) start + maxBytes, end);
+            // The usual case of a reader that keeps up: everything that there is fits. The size of a completed segment
+            // may be that of a shortened file, so only its last batch says where it ends.
+            var stop = wanted == end && upTo == view.logEndOffset() && index == view.segmentCount() - 1
+                    ? new Stop(end, upTo)
+                    : lastStop(lookup, headers, wanted);
+            return Optional.of(slice(start, baseOffset, stop));
+        }
+    }
+
+    /// An idle partition's latest batch may have been on the disk for long.
+    private void validateLatest(LogView.Place latest) throws IOException {
+        var bytes = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
+        segment.reader().read(latest.position(), bytes);
+        var header = RecordBatch.at(bytes, 0);
+        if (header.baseOffset() != latest.baseOffset()) {
+            throw new CorruptLogException(
+                    segment.file(),
+                    latest.position(),
+                    "a batch begins at offset " + header.baseOffset() + ", expected " + latest.baseOffset());
+        }
+        validateEpoch(header, latest.position());
+    }
+
+    private void validateEpoch(RecordBatch header, int position) throws CorruptLogException {
+        var problem = view.epochs().problemOf(header);
+        if (problem.isPresent()) {
+            throw new CorruptLogException(segment.file(), position, problem.get());
+        }
+    }
+
+    private LogSlice slice(int start, long baseOffset, Stop stop) throws IOException {
+        return new LogSlice(segment, segment.reader(), start, stop.position() - start, baseOffset, stop.nextOffset());
+    }
+
+    /// Moves to the first batch that ends after the offset. There is one: compaction keeps each segment's last batch.
+    private void moveTo(long offset, SegmentLookup lookup, HeaderCursor headers) throws IOException {
+        int previous;
+        do {
+            previous = Math.max(headers.position(), headers.startPosition());
+            if (!headers.next()) {
+                throw new CorruptLogException(
+                        segment.file(), view.endPosition(index), "the segment ends before offset " + offset);
+            }
+        } while (headers.header().lastOffset() < offset);
+        if (headers.header().baseOffset() > offset && previous < headers.position()) {
+            // A wrong length or last offset in the batch before looks like a gap of compaction.
+            try (var before = lookup.walkAt(previous)) {
+                if (before.next()) {
+                    before.validateCrc();
+                }
+            }
+        }
+    }
+
+    /// The last place after the batch at `first` that is neither beyond the wanted position nor beyond `upTo`; the
+    /// end of that batch, if even this is beyond. The slice also ends before damage, which the next read reports.
+    private Stop lastStop(SegmentLookup lookup, HeaderCursor first, int wanted) throws IOException {
+        var stop = new Stop(first.endPosition(), first.header().nextOffset());
+        try (var headers = lookup.walkNear(stop.position(), wanted, upTo)) {
+            if (headers.startPosition() == stop.position()) {
+                headers.continueAt(stop.nextOffset());
+            }
+            while (headers.next()) {
+                var header = headers.header();
+                if (header.baseOffset() >= upTo || headers.endPosition() > wanted) {
+                    return new Stop(headers.position(), header.baseOffset());
+                }
+                stop = new Stop(headers.endPosition(), header.nextOffset());
+            }
+        } catch (DamagedLogException e) {
+            first.validateCrc(); // Its own length may be the damage, and no limit bounds that.
+        }
+        return stop;
+    }
+}

@@ -1,0 +1,156 @@
+package io.weirlog.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.record.RecordBatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A log with a wrong bit in a segment gives the right answer or reports the damage.
+class DamagedReadsTest {
+    private static final LogConfig CONFIG =
+            LogConfig.builder().indexIntervalBytes(300).build();
+    private static final Path SEGMENT = LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG);
+    private static final int BATCHES = 7;
+    private static final int RECORDS = 2;
+    /// A power of two, so that one bit of a length makes a batch end exactly where the next one does.
+    private static final int BATCH_BYTES = 128;
+
+    private final FaultyStorage disk = FaultyStorage.ofOneThread(1);
+
+    private PartitionLog write(LogConfig config, boolean rolled) throws IOException {
+        var log = CrashRun.open(disk, config);
+        log.beginEpoch(TestLogs.EPOCH);
+        for (var i = 0; i < BATCHES; i++) {
+            var batch = new RecordBatchBuilder(Compression.NONE, BATCH_BYTES);
+            for (var j = 0; j < RECORDS; j++) {
+                batch.append(TestLogs.NOW + RECORDS * i + j, new byte[1], new byte[25 + j], List.of());
+            }
+            log.append(List.of(batch.build()), TestLogs.EPOCH, 0);
+        }
+        if (rolled) {
+            log.roll();
+        }
+        assertEquals(BATCHES * BATCH_BYTES, disk.sizeBytes(SEGMENT));
+        return log;
+    }
+
+    private interface Lookup {
+        /// Empty if the reader's own check of the CRC reveals the damage.
+        Optional<String> answer(int offset) throws IOException;
+    }
+
+    /// Flips each bit of the first bytes of each batch, and returns the answers that differ.
+    private List<String> wrongAnswers(int bytesOfBatch, Lookup lookup) throws IOException {
+        var sound = new ArrayList<Optional<String>>();
+        for (var offset = 0; offset < BATCHES * RECORDS; offset++) {
+            sound.add(lookup.answer(offset));
+            assertTrue(sound.getLast().isPresent());
+        }
+        var wrong = new ArrayList<String>();
+        for (var bit = 0L; bit < 8L * BATCHES * BATCH_BYTES; bit++) {
+            if (bit / 8 % BATCH_BYTES >= bytesOfBatch) {
+                continue;
+            }
+            disk.flipBit(SEGMENT, bit);
+            var first = (int) (bit / 8 / BATCH_BYTES * RECORDS);
+            for (var offset = Math.max(0, first - 1); offset < Math.min(first + 3, sound.size()); offset++) {
+                var answer = answerOrNothing(lookup, offset);
+                if (answer.isPresent() && !answer.equals(sound.get(offset))) {
+                    wrong.add("bit " + bit + ", offset " + offset + ": " + answer.get());
+                }
+            }
+            disk.flipBit(SEGMENT, bit);
+        }
+        return wrong;
+    }
+
+    private static Optional<String> answerOrNothing(Lookup lookup, int offset) throws IOException {
+        try {
+            return lookup.answer(offset);
+        } catch (CorruptLogException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void assertNone(List<String> wrong) {
+        assertTrue(wrong.isEmpty(), () -> wrong.size() + " wrong answers, first " + wrong.getFirst());
+    }
+
+    private static Optional<String> oneBatch(PartitionLog log, int offset) throws IOException {
+        try (var slice = TestLogs.slice(log, new Offset(offset), 1, log.logEndOffset())) {
+            if (slice.isEmpty()) {
+                return Optional.of("nothing before " + slice.nextOffset());
+            }
+            var batch = RecordBatch.of(TestLogs.bytes(slice));
+            return batch.crcIsValid() ? Optional.of(batch + ", next " + slice.nextOffset()) : Optional.empty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noReadSkipsOrRenumbersRecords(boolean rolled) throws IOException {
+        try (var log = write(CONFIG, rolled)) {
+            assertNone(wrongAnswers(BatchFormat.BASE_TIMESTAMP_AT, offset -> oneBatch(log, offset)));
+        }
+    }
+
+    @Test
+    void theLatestBatchIsValidatedToo() throws IOException {
+        try (var log = write(CONFIG, false)) {
+            disk.flipBit(SEGMENT, 8L * ((BATCHES - 1) * BATCH_BYTES + BatchFormat.LENGTH_AT - 1) + 2);
+            var last = new Offset((BATCHES - 1) * RECORDS);
+            assertThrows(CorruptLogException.class, () -> log.read(last, 1 << 20, log.logEndOffset()));
+        }
+    }
+
+    @Test
+    void noSearchByTimeFindsAnotherRecord() throws IOException {
+        try (var log = write(CONFIG, true)) {
+            assertNone(wrongAnswers(
+                    BatchFormat.HEADER_BYTES + 4,
+                    offset -> Optional.of(
+                            String.valueOf(log.findByTimestamp(TestLogs.NOW + offset, log.logEndOffset())))));
+        }
+    }
+
+    @Test
+    void aSegmentThatHasLostWholeBatchesIsNotTakenForCompacted() throws Exception {
+        write(CONFIG, true).close();
+        try (var file = disk.openForWrite(SEGMENT)) {
+            file.truncate(5L * BATCH_BYTES);
+        }
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            assertThrows(CorruptLogException.class, () -> TestLogs.readAll(log));
+            assertEquals(
+                    10, TestLogs.readAll(log, Offset.ZERO, 1 << 20, new Offset(10)).size());
+        }
+    }
+
+    /// The last byte of the base offset, and that of the leader epoch.
+    @ParameterizedTest
+    @ValueSource(ints = {BatchFormat.LENGTH_AT - 1, BatchFormat.MAGIC_AT - 1})
+    void compactionValidatesWhatTheCrcLeavesOut(int damagedByte) throws IOException {
+        try (var log = write(LogConfig.builder().compacted(true).build(), true)) {
+            disk.flipBit(SEGMENT, 8L * ((BATCHES - 1) * BATCH_BYTES + damagedByte) + 4);
+            var memory = new CompactionMemory(1 << 16, 0.75, 1, 2);
+            assertThrows(
+                    CorruptLogException.class,
+                    () -> log.compaction()
+                            .clean(OwnerThread.Step::run, memory, _ -> {}, log.logEndOffset(), TestLogs.NOW));
+        }
+    }
+}
