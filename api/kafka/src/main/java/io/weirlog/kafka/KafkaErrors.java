@@ -182,7 +182,7 @@ final class KafkaErrors {
             case ReadRefusal.Loading() -> Errors.OFFSET_NOT_AVAILABLE;
             case ReadRefusal.OutOfRange _, ReadRefusal.Truncated _ -> Errors.OFFSET_OUT_OF_RANGE;
             case ReadRefusal.UnknownEpoch _ -> Errors.UNKNOWN_LEADER_EPOCH;
-            case ReadRefusal.Overloaded _, ReadRefusal.StorageFailed _ -> Errors.KAFKA_STORAGE_ERROR;
+            case ReadRefusal.Unreadable _ -> Errors.KAFKA_STORAGE_ERROR;
         };
     }
 }

@@ -91,7 +91,7 @@ final class BatchSender {
             sent(cursor, end, count, batches.length(), epoch);
             return Optional.empty();
         }
-        var decoded = reader.decode(cursor.id, batches, arrived.aborted(), cursor.position, room());
+        var decoded = reader.decode(cursor.id, batches, arrived.aborted(), cursor.position, end, room());
         return send(cursor, decoded, end, arrived.highWatermark(), epoch);
     }
 

@@ -147,7 +147,7 @@ final class FetchReader {
             var aborted = AbortedBatches.of(entry.partition().getAbortedTransactionsList());
             var decoded = entry.partition().toBuilder().clearAbortedTransactions();
             var room = new RecordCodec.Room(RECORDS_MAX, bytesMax(wanted, bytesMax));
-            put(reader.decode(id.get(), batches, aborted, wanted.getOffset(), room), decoded);
+            put(reader.decode(id.get(), batches, aborted, wanted.getOffset(), decoded.getNextOffset(), room), decoded);
             return new FetchedEntry(decoded.build(), Payload.NONE);
         }
     }

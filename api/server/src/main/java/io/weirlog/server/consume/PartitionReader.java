@@ -1,7 +1,6 @@
 package io.weirlog.server.consume;
 
 import com.google.protobuf.Duration;
-import io.grpc.Status;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
@@ -12,10 +11,8 @@ import io.weirlog.server.request.RecordCodec;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.ConsumedRecord;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.PartitionLag;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.Problems;
 import io.weirlog.wire.ReceivedPayload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -121,29 +118,37 @@ final class PartitionReader {
         } catch (IOException e) {
             return new Decoded.Failed(ReadProblems.of(reads.refusal(id, e)));
         }
-        return decode(id, bytes.flip(), aborted, firstOffset, room);
+        return decode(id, bytes.flip(), aborted, firstOffset, slice.nextOffset().value(), room);
     }
 
     /// The same of batches that another broker has sent: of a copy, for their memory is not theirs for long.
+    ///
+    /// @param endOffset the `next_offset` that came with them
     Decoded decode(
             TopicPartition id,
             ReceivedPayload batches,
             AbortedBatches aborted,
             long firstOffset,
+            long endOffset,
             RecordCodec.Room room) {
         var bytes = ByteBuffer.allocate(batches.length());
         bytes.put(batches.buffer().duplicate());
-        return decode(id, bytes.flip(), aborted, firstOffset, room);
+        return decode(id, bytes.flip(), aborted, firstOffset, endOffset, room);
     }
 
     private Decoded decode(
-            TopicPartition id, ByteBuffer bytes, AbortedBatches aborted, long firstOffset, RecordCodec.Room room) {
+            TopicPartition id,
+            ByteBuffer bytes,
+            AbortedBatches aborted,
+            long firstOffset,
+            long endOffset,
+            RecordCodec.Room room) {
         // A first batch that is larger than what was asked for comes whole, unless it is larger still without
         // compression: few clients take a message of any size.
         var most = new RecordCodec.Room(room.records(), Math.max(room.bytes(), bytes.remaining()));
         try {
             return unpacking
-                    .decode(bytes, aborted, firstOffset, most)
+                    .decode(bytes, aborted, firstOffset, endOffset, most)
                     .<Decoded>map(decoded -> new Decoded.Records(decoded.records(), decoded.whole()))
                     .orElseGet(
                             () -> new Decoded.Failed(ServerProblems.overloaded("memory for records to be unpacked")));
@@ -155,9 +160,7 @@ final class PartitionReader {
                             firstOffset,
                             leftOut,
                             e));
-            return new Decoded.Failed(Problems.problem(
-                    Status.Code.DATA_LOSS,
-                    ErrorReason.ERROR_REASON_LOG_CORRUPT,
+            return new Decoded.Failed(ServerProblems.logCorrupt(
                     "a batch at or after offset " + firstOffset + " cannot be decoded: " + e.getMessage()));
         }
     }

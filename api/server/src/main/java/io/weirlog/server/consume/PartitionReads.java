@@ -4,6 +4,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.AbortedTransaction;
+import io.weirlog.log.CorruptLogException;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
@@ -101,7 +102,9 @@ public final class PartitionReads {
             return new ReadRefusal.Overloaded("open files");
         }
         logFailure(id, e);
-        return new ReadRefusal.StorageFailed("it cannot be read");
+        return e instanceof CorruptLogException
+                ? new ReadRefusal.Corrupt()
+                : new ReadRefusal.StorageFailed("it cannot be read");
     }
 
     /// Logs a failed read, also that of a slice which [#read] has returned. Clients repeat such reads without end,

@@ -31,6 +31,8 @@ final class ReadProblems {
     static Problem of(ReadRefusal.Unreadable refusal) {
         return switch (refusal) {
             case ReadRefusal.Overloaded(var limit) -> ServerProblems.overloaded(limit);
+            case ReadRefusal.Corrupt() ->
+                ServerProblems.logCorrupt("the partition's log is damaged there; the broker's log names the file");
             case ReadRefusal.StorageFailed(var message) -> ServerProblems.storageFailed(message);
         };
     }

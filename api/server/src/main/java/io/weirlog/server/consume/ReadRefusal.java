@@ -31,6 +31,9 @@ public sealed interface ReadRefusal {
     /// A bound of the broker is reached: `limit` names it.
     record Overloaded(String limit) implements Unreadable {}
 
+    /// The log holds something other than what was written; the broker's log says where.
+    record Corrupt() implements Unreadable {}
+
     /// The log cannot be read; the broker's log says why.
     record StorageFailed(String message) implements Unreadable {}
 }

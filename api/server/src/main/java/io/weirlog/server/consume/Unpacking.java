@@ -36,24 +36,24 @@ final class Unpacking {
 
     /// As [RecordCodec#decode]; empty if others have taken the memory for too long.
     Optional<RecordCodec.Decoded> decode(
-            ByteBuffer batches, AbortedBatches aborted, long firstOffset, RecordCodec.Room room)
+            ByteBuffer batches, AbortedBatches aborted, long firstOffset, long endOffset, RecordCodec.Room room)
             throws MalformedBatchException {
         var common = Math.min(
                 bytesMax,
                 Math.clamp(
                         (long) COMMON_RATIO * batches.remaining(), SMALL_BYTES, Math.max(SMALL_BYTES, bytesMax / 4)));
         try {
-            return Optional.of(RecordCodec.decode(batches, aborted, firstOffset, room, common));
+            return Optional.of(RecordCodec.decode(batches, aborted, firstOffset, endOffset, room, common));
         } catch (DecompressedTooLargeException e) {
             if (common == bytesMax) {
                 throw e;
             }
         }
-        return decodeLarge(batches, aborted, firstOffset, room);
+        return decodeLarge(batches, aborted, firstOffset, endOffset, room);
     }
 
     private Optional<RecordCodec.Decoded> decodeLarge(
-            ByteBuffer batches, AbortedBatches aborted, long firstOffset, RecordCodec.Room room)
+            ByteBuffer batches, AbortedBatches aborted, long firstOffset, long endOffset, RecordCodec.Room room)
             throws MalformedBatchException {
         try {
             if (!large.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
@@ -64,7 +64,7 @@ final class Unpacking {
             return Optional.empty();
         }
         try {
-            var decoded = RecordCodec.decode(batches, aborted, firstOffset, room, bytesMax);
+            var decoded = RecordCodec.decode(batches, aborted, firstOffset, endOffset, room, bytesMax);
             return Optional.of(new RecordCodec.Decoded(
                     decoded.records().stream().map(Unpacking::copy).toList(), decoded.whole()));
         } catch (OutOfMemoryError e) {

@@ -5,9 +5,9 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
@@ -71,6 +71,7 @@ final class RecordBatches {
     /// Reads all records before `end`, in order.
     ///
     /// @param decompressedBytesMax of one batch
+    /// @throws MalformedBatchException if a batch is damaged
     /// @throws MalformedRecordException if `replay` does not know one of them
     static void read(PartitionLog log, Offset end, int decompressedBytesMax, Replay replay)
             throws IOException, MalformedBatchException {
@@ -82,7 +83,8 @@ final class RecordBatches {
                     try (slice) {
                         var bytes = ByteBuffer.allocate(slice.length());
                         slice.copyTo(bytes);
-                        readBatches(bytes.flip(), decompressedBytesMax, replay);
+                        var batches = new CheckedBatches(bytes.flip(), from.value(), slice.nextOffset().value());
+                        readBatches(batches, decompressedBytesMax, replay);
                         from = slice.nextOffset();
                     }
                 }
@@ -90,11 +92,10 @@ final class RecordBatches {
         }
     }
 
-    private static void readBatches(ByteBuffer bytes, int decompressedBytesMax, Replay replay)
+    private static void readBatches(CheckedBatches batches, int decompressedBytesMax, Replay replay)
             throws MalformedBatchException, MalformedRecordException {
-        while (bytes.hasRemaining()) {
-            var batch = RecordBatch.parse(bytes.slice());
-            bytes.position(bytes.position() + batch.sizeBytes());
+        while (batches.hasNext()) {
+            var batch = batches.next();
             if (batch.isControl()) {
                 continue;
             }

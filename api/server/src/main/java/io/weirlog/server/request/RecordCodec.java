@@ -3,6 +3,7 @@ package io.weirlog.server.request;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
+import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -68,18 +69,32 @@ public final class RecordCodec {
     public record Room(int records, long bytes) {}
 
     /// Decodes the records of whole batches from `firstOffset` on, as far as there is room. Control batches are the
-    /// log's own business and left out, and so is what was aborted.
+    /// log's own business and left out, and so is what was aborted. The records end before a damaged batch.
     ///
     /// @param batches whole batches between position and limit, in memory that does not change any more
+    /// @param endOffset where the next read begins
+    /// @throws MalformedBatchException if no record comes before the damage
     public static Decoded decode(
-            ByteBuffer batches, AbortedBatches aborted, long firstOffset, Room room, int decompressedBytesMax)
+            ByteBuffer batches,
+            AbortedBatches aborted,
+            long firstOffset,
+            long endOffset,
+            Room room,
+            int decompressedBytesMax)
             throws MalformedBatchException {
         List<ConsumedRecord> records = new ArrayList<>();
         var bytes = 0L;
-        var position = batches.position();
-        while (position < batches.limit()) {
-            var batch = RecordBatch.at(batches, position);
-            position += batch.sizeBytes();
+        var checked = new CheckedBatches(batches, firstOffset, endOffset);
+        while (checked.hasNext()) {
+            RecordBatch batch;
+            try {
+                batch = checked.next();
+            } catch (MalformedBatchException e) {
+                if (records.isEmpty()) {
+                    throw e;
+                }
+                return new Decoded(records, false); // The next read begins with the damage, and reports it.
+            }
             if (batch.isControl() || aborted.has(batch)) {
                 continue;
             }

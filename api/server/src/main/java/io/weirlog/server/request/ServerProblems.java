@@ -192,6 +192,10 @@ public final class ServerProblems {
                 "the partition's storage failed: " + message + "; the broker's log says why");
     }
 
+    public static Problem logCorrupt(String message) {
+        return Problems.problem(Status.Code.DATA_LOSS, ErrorReason.ERROR_REASON_LOG_CORRUPT, message);
+    }
+
     public static Problem outOfOrderSequence(int expected, int found) {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,

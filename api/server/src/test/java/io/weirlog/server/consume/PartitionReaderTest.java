@@ -46,7 +46,7 @@ class PartitionReaderTest {
             var reader = LedReads.reader(led);
             var room = new RecordCodec.Room(10, 1_000);
             for (var i = 0; i < 3 * PartitionReader.FAILURES_LOGGED_PER_MINUTE_MAX; i++) {
-                var decoded = reader.decode(LedPartition.ID, batch, AbortedBatches.NONE, 0, room);
+                var decoded = reader.decode(LedPartition.ID, batch, AbortedBatches.NONE, 0, 1, room);
                 var failed = assertInstanceOf(PartitionReader.Decoded.Failed.class, decoded);
                 assertEquals(
                         ErrorReason.ERROR_REASON_LOG_CORRUPT, failed.problem().getReason());
