@@ -123,6 +123,14 @@ public final class LogSlice implements AutoCloseable {
         return file == null ? 0 : file.transferTo((long) position + from, length - from, target);
     }
 
+    /// Reads all bytes and discards them, so that a read error comes before anything is sent.
+    public void probe() throws IOException {
+        if (file != null) {
+            checkOpen();
+            file.readInChunks(position, (long) position + length, _ -> {});
+        }
+    }
+
     private void checkOpen() {
         if (segment.get() == null) {
             throw new IllegalStateException("the slice is closed");

@@ -8,13 +8,19 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A segment's file of batches, open for reads by any thread. It reports read errors as [UnreadableLogException], so
 /// that a step which both reads and writes does not take them for failed writes.
 final class SegmentFile implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentFile.class);
+
     private final Path path;
     private final Storage.ReadableFile file;
+    private final AtomicBoolean failed = new AtomicBoolean();
 
     private SegmentFile(Path path, Storage.ReadableFile file) {
         this.path = path;
@@ -38,8 +44,17 @@ final class SegmentFile implements Closeable {
         } catch (SystemLimitException | ClosedChannelException e) {
             throw e;
         } catch (IOException e) {
-            throw new UnreadableLogException(path, position, e);
+            var unreadable = new UnreadableLogException(path, position, e);
+            if (failed.compareAndSet(false, true)) {
+                LOG.error("{}", unreadable.getMessage());
+            }
+            throw unreadable;
         }
+    }
+
+    /// Whether a read has failed since the file was opened.
+    boolean hasFailed() {
+        return failed.get();
     }
 
     /// Reads the bytes from `from` to `to` in pieces. Each piece is valid only during its call.
@@ -57,7 +72,13 @@ final class SegmentFile implements Closeable {
 
     /// See [Storage.ReadableFile#transferTo].
     long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-        return file.transferTo(position, count, target);
+        try {
+            return file.transferTo(position, count, target);
+        } catch (IOException e) {
+            // The system does not say whether the file or the target failed.
+            readInChunks(position, position + Math.min(count, ChunkPool.CHUNK_BYTES), _ -> {});
+            throw e;
+        }
     }
 
     /// See [Storage.ReadableFile#keepOpen].

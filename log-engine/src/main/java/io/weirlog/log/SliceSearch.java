@@ -80,7 +80,13 @@ final class SliceSearch {
     }
 
     private LogSlice slice(int start, long baseOffset, Stop stop) throws IOException {
-        return new LogSlice(segment, segment.reader(), start, stop.position() - start, baseOffset, stop.nextOffset());
+        var file = segment.reader();
+        var slice = new LogSlice(segment, file, start, stop.position() - start, baseOffset, stop.nextOffset());
+        if (file.hasFailed()) {
+            // A transport reads the slice while it sends it, and can answer an error only by ending its connection.
+            slice.probe();
+        }
+        return slice;
     }
 
     /// Moves to the first batch that ends after the offset. There is one: compaction keeps each segment's last batch.

@@ -11,6 +11,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.weirlog.kafka.Exchange.Outcome;
 import io.weirlog.kafka.ServedApi.Course;
 import io.weirlog.kafka.Turns.Turn;
+import io.weirlog.log.DamagedLogException;
 import io.weirlog.replication.Handover;
 import io.weirlog.replication.ReplicationClock;
 import io.weirlog.server.request.ConnectedClients;
@@ -56,6 +57,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private boolean proceeding;
     private boolean drains;
     private boolean ended;
+    private boolean lostAnswer;
     private long changedNanos;
 
     /// The node is about to stop: no more requests are taken.
@@ -269,16 +271,29 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         turns.sending();
         // Whatever followed a part that is missing would be taken for its rest.
         parts.subList(0, parts.size() - 1)
-                .forEach(part -> context.write(part).addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
+                .forEach(part -> context.write(part).addListener((ChannelFutureListener) sent -> {
+                    if (!sent.isSuccess()) {
+                        writeFailed(context, sent.cause());
+                    }
+                }));
         var _ = context.write(parts.getLast()).addListener((ChannelFutureListener) sent -> {
             turns.sent();
             changedNanos = clock.nanoTime();
             if (sent.isSuccess()) {
                 proceed(context);
             } else {
-                var _ = context.close();
+                writeFailed(context, sent.cause());
             }
         });
+    }
+
+    private void writeFailed(ChannelHandlerContext context, Throwable failure) {
+        // The parts behind the one that failed get the same cause.
+        if (!lostAnswer && DamagedLogException.isCauseOf(failure)) {
+            lostAnswer = true;
+            port.tell(session.client(), "its answer could not be finished: " + failure.getMessage());
+        }
+        var _ = context.close();
     }
 
     /// Ends connections with which nothing happens any more.

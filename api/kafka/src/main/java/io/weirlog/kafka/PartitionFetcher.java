@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
 import io.weirlog.replication.PartitionView;
@@ -182,8 +183,18 @@ final class PartitionFetcher {
             return new Fetched(answer.setRecords(copy(data.slice())), Optional.empty(), more);
         } catch (IOException e) {
             sources.reads().logFailure(id, e);
-            return failed(wanted, Errors.KAFKA_STORAGE_ERROR);
+            return unreadable(id, wanted);
         }
+    }
+
+    /// Clients repeat such a fetch at once. So a leader holds the error back like an empty answer, until another
+    /// partition has records, its role ends or the fetch's time is over.
+    private Fetched unreadable(TopicPartition id, FetchPartition wanted) {
+        var never = new Fetched.More(id, new Offset(Long.MAX_VALUE), isolation);
+        return new Fetched(
+                answer(wanted).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()),
+                Optional.empty(),
+                sources.partitions().view(id) instanceof PartitionView.Leading ? Optional.of(never) : Optional.empty());
     }
 
     private static MemoryRecords copy(LogSlice slice) throws IOException {
@@ -201,7 +212,9 @@ final class PartitionFetcher {
                     .setDivergingEpoch(
                             new EpochEndOffset().setEpoch(epoch.value()).setEndOffset(endOffset.value())));
         }
-        return failed(id, wanted, KafkaErrors.ofFetch(refusal, version));
+        return refusal instanceof ReadRefusal.Unreadable
+                ? unreadable(id, wanted)
+                : failed(id, wanted, KafkaErrors.ofFetch(refusal, version));
     }
 
     /// Names the leader if the reader has to look for it.

@@ -38,7 +38,7 @@ final class SliceRegion extends AbstractReferenceCounted implements FileRegion {
         return transferred;
     }
 
-    /// @throws java.io.EOFException if the file ends before the slice
+    /// @throws io.weirlog.log.UnreadableLogException if the file cannot be read, or ends before the slice
     @Override
     public long transferTo(WritableByteChannel target, long position) throws IOException {
         if (position == count()) {

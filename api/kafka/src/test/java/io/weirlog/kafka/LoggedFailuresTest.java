@@ -1,12 +1,15 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.fixture.TestNode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -105,27 +108,51 @@ class LoggedFailuresTest {
                 magic, compression, Collections.nCopies(count, record).toArray(SimpleRecord[]::new));
     }
 
-    /// One partition fails while its batch is looked up, the other while its batch is copied into the answer.
+    /// One partition fails while its batch is looked up. The other first fails while its batch is copied into the
+    /// answer, and from then on at the lookup too.
     @Test
     void logsFailedReadsWithinABudget() throws IOException {
         node.create("emptied", 1);
         writeAndCut("emptied", 0);
         writeAndCut(TOPIC, 1_500);
         for (var i = 0; i < 20; i++) {
-            for (var request : List.of(Samples.fetch("emptied", 1), Samples.fetch(TOPIC, 0))) {
+            for (var request : List.of(Samples.fetch("emptied", 1), Samples.fetch(TOPIC, 1))) {
                 assertEquals(
                         Errors.KAFKA_STORAGE_ERROR.code(),
                         Samples.fetched(client, VERSION, request).errorCode());
             }
         }
-        assertEquals(5, log.containing("PartitionReads.judge(").size());
-        assertEquals(5, log.containing("PartitionFetcher.copy(").size());
+        assertEquals(9, log.containing("PartitionReads.judge(").size());
+        assertEquals(1, log.containing("PartitionFetcher.copy(").size());
+    }
+
+    /// A large slice is read while it is sent, when the answer can no longer carry an error.
+    @Test
+    void losesOneConnectionToAReadErrorAndSaysWhy() throws IOException {
+        assertEquals(Errors.NONE, produce(TOPIC, Samples.records("v".repeat(100_000))));
+        cut(TOPIC, 50_000);
+        client.send(ApiKeys.FETCH, VERSION, Samples.fetch(TOPIC, 0));
+        assertThrows(EOFException.class, client::readFrame);
+        await(() -> !log.containing("its answer could not be finished").isEmpty());
+        assertTrue(log.only("its answer could not be finished").contains("orders-0"));
+        try (var next = Wire.to(node)) {
+            var waiting = Samples.fetch(TOPIC, 0).setMinBytes(1).setMaxWaitMs(100);
+            var startNanos = System.nanoTime();
+            assertEquals(
+                    Errors.KAFKA_STORAGE_ERROR.code(),
+                    Samples.fetched(next, VERSION, waiting).errorCode());
+            assertTrue(System.nanoTime() - startNanos >= 100_000_000, "the error is held back");
+        }
     }
 
     private void writeAndCut(String topic, int bytesLeft) throws IOException {
         for (var batch = 0; batch < 2; batch++) {
             assertEquals(Errors.NONE, produce(topic, Samples.records("v".repeat(1_000))));
         }
+        cut(topic, bytesLeft);
+    }
+
+    private void cut(String topic, int bytesLeft) throws IOException {
         try (var files = Files.walk(folder)) {
             var segment = files.filter(file -> file.toString().endsWith(".log")
                             && folder.relativize(file).toString().contains(topic + "-0"))
