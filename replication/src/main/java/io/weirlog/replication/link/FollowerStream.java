@@ -46,6 +46,10 @@ public final class FollowerStream {
     private final Map<TopicPartition, LeaderMessage.Moved> moves = new LinkedHashMap<>();
     /// Of the offers of this run.
     private final Map<TopicPartition, FreshBatches> fresh = new HashMap<>();
+    /// Where each partition's log ended when its session began.
+    private final Map<TopicPartition, Offset> backlogEnds = new HashMap<>();
+
+    private final ReadBackoff backoff = new ReadBackoff();
 
     /// Partitions whose start waits in the outbox: they may begin far back.
     private final AtomicInteger starting = new AtomicInteger();
@@ -251,11 +255,12 @@ public final class FollowerStream {
         outbox.hurry();
     }
 
-    /// Says that the stream lives, if nothing else was said since the last call.
+    /// Sends the refusals that are due. Says that the stream lives, if nothing else was said since the last call.
     void tick() {
         outbox.put(
                 FollowerStream.class,
                 new Step.Task(() -> {
+                    backoff.tick().forEach(due -> say(due.partition(), due.message()));
                     if (!spoke) {
                         batch.add(new ToFollower.Heartbeat());
                     }
@@ -288,8 +293,13 @@ public final class FollowerStream {
                     case Step.Say(var partition, LeaderMessage.Moved moved) -> moves.put(partition, moved);
                     case Step.Say(var partition, var message) -> say(partition, message);
                     case Step.Flow(ReplicationStream.Event.Start start) -> {
+                        backlogEnds.put(start.partition(), start.end());
                         flow(start);
                         starting.decrementAndGet();
+                    }
+                    case Step.Flow(ReplicationStream.Event.Stop stop) -> {
+                        backlogEnds.remove(stop.partition());
+                        flow(stop);
                     }
                     case Step.Flow(var event) -> flow(event);
                     case Step.Offer(var partition, var end, var batches) -> {
@@ -355,22 +365,20 @@ public final class FollowerStream {
     private ReplicationStream.Event.Sent send(ReplicationStream.Effect.Send send) {
         Optional<Read> found;
         try {
-            found = leaders.read(
-                    send.partition(), send.from(), send.bytesMax(), Optional.ofNullable(fresh.get(send.partition())));
+            found = read(send);
         } catch (LogClosedException e) {
             found = Optional.empty(); // The partition was let go meanwhile: the others on this stream go on.
         } catch (IOException e) {
-            LOG.error("{} cannot be read for its follower {}", send.partition(), follower, e);
-            found = Optional.empty();
+            if (backoff.failed(send.partition(), refusal(send))) {
+                LOG.error("{} cannot be read for follower {}; retries are not logged", send.partition(), follower, e);
+            }
+            return nothingSent(send);
         }
         if (found.isEmpty() || found.get().slice().isEmpty()) {
             found.ifPresent(read -> read.slice().close());
             // The follower asks again, and is then told where to begin.
-            say(
-                    send.partition(),
-                    new LeaderMessage.Refused(
-                            send.session(), LeaderMessage.Reason.OUT_OF_RANGE, "cannot be read from " + send.from()));
-            return new ReplicationStream.Event.Sent(send.partition(), new StreamSession(0), send.from(), 0);
+            say(send.partition(), refusal(send));
+            return nothingSent(send);
         }
         var slice = found.get().slice();
         var bytes = slice.length();
@@ -380,6 +388,31 @@ public final class FollowerStream {
         // Its progress was read after the move had been told. A move of another session concerns nobody any more.
         moves.remove(send.partition());
         return new ReplicationStream.Event.Sent(send.partition(), send.session(), next, bytes);
+    }
+
+    /// The transport reads the slice only while it sends it, and an error there ends the stream of all partitions. So
+    /// old records are probed first. Newer ones have just been written, and are not worth a second read.
+    private Optional<Read> read(ReplicationStream.Effect.Send send) throws IOException {
+        var partition = send.partition();
+        var found = leaders.read(partition, send.from(), send.bytesMax(), Optional.ofNullable(fresh.get(partition)));
+        if (found.isPresent() && send.from().isBefore(backlogEnds.getOrDefault(partition, Offset.ZERO))) {
+            try {
+                found.get().slice().probe();
+            } catch (IOException e) {
+                found.get().slice().close();
+                throw e;
+            }
+        }
+        return found;
+    }
+
+    private static LeaderMessage.Refused refusal(ReplicationStream.Effect.Send send) {
+        return new LeaderMessage.Refused(
+                send.session(), LeaderMessage.Reason.OUT_OF_RANGE, "cannot be read from " + send.from());
+    }
+
+    private static ReplicationStream.Event.Sent nothingSent(ReplicationStream.Effect.Send send) {
+        return new ReplicationStream.Event.Sent(send.partition(), new StreamSession(0), send.from(), 0);
     }
 
     private void flush() {
