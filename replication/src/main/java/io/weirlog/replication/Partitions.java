@@ -308,6 +308,14 @@ public final class Partitions implements AutoCloseable {
         return hosted.find(id).map(PartitionHost::isInSync).orElse(false);
     }
 
+    /// Whether another broker leads a partition that this one hosts, as far as this broker has followed the metadata.
+    public boolean isLedElsewhere(TopicPartition id) {
+        return hosted.find(id)
+                .flatMap(host -> host.assignment().leader())
+                .filter(leader -> !leader.equals(services.self()))
+                .isPresent();
+    }
+
     /// Whether this broker leads the partition with fewer replicas in sync than `min.insync.replicas`, as far as it
     /// has followed the metadata.
     public boolean isUnderMinInSync(TopicPartition id) {

@@ -84,13 +84,19 @@ public final class PartitionReads {
                     Judged.surely(readFollower(follower, read));
                 case PartitionView.Following _, PartitionView.Closed _ -> refused(new ReadRefusal.NotLeader());
                 case PartitionView.Opening _ -> refused(new ReadRefusal.Loading());
-                case PartitionView.Failed(var message) -> refused(new ReadRefusal.StorageFailed(message));
+                case PartitionView.Failed(var message) ->
+                    refused(unlessLedElsewhere(read.id(), new ReadRefusal.StorageFailed(message)));
             };
         } catch (LogClosedException e) {
             return refused(new ReadRefusal.NotLeader());
         } catch (IOException e) {
-            return refused(refusal(read.id(), e));
+            return refused(unlessLedElsewhere(read.id(), refusal(read.id(), e)));
         }
+    }
+
+    /// A follower's disk is no reason to fail a read: the leader has the records too.
+    private ReadRefusal unlessLedElsewhere(TopicPartition id, ReadRefusal.Unreadable refusal) {
+        return partitions.isLedElsewhere(id) ? new ReadRefusal.NotLeader() : refusal;
     }
 
     private static Judged<ReadOutcome> refused(ReadRefusal refusal) {
@@ -218,7 +224,8 @@ public final class PartitionReads {
                 case PartitionView.Leading leader -> new OffsetSearch(leader, isolation).find(query);
                 case PartitionView.Following _, PartitionView.Closed _ -> unlisted(new ReadRefusal.NotLeader());
                 case PartitionView.Opening _ -> unlisted(new ReadRefusal.Loading());
-                case PartitionView.Failed(var message) -> unlisted(new ReadRefusal.StorageFailed(message));
+                case PartitionView.Failed(var message) ->
+                    unlisted(unlessLedElsewhere(id, new ReadRefusal.StorageFailed(message)));
             };
         } catch (LogClosedException e) {
             return unlisted(new ReadRefusal.NotLeader());
