@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /// The threads that compact a node's logs. Each takes the log that needs it most, cleans it, and takes the next.
 ///
-/// A log whose cleaning fails is left alone for [#RETRY_AFTER], with the reason at hand, and stops no other.
+/// A log whose cleaning fails is left alone for [#RETRY_AFTER], with the reason at hand, and stops no other. A log
+/// whose owner is busy waits only for the cleaner's backoff.
 public final class LogCleaner implements AutoCloseable {
     /// A full disk may have got room, a damaged log may have been replaced.
     static final Duration RETRY_AFTER = Duration.ofMinutes(10);
@@ -54,6 +56,9 @@ public final class LogCleaner implements AutoCloseable {
 
         @Nullable
         Failure failure;
+
+        /// When its owner last refused a step. Written by the thread that cleans.
+        volatile OptionalLong busyAtNanos = OptionalLong.empty();
 
         Entry(CleanableLog log) {
             this.log = log;
@@ -205,6 +210,7 @@ public final class LogCleaner implements AutoCloseable {
                 ratioMax =
                         Math.max(ratioMax, need.map(CompactionNeed::dirtyRatio).orElse(0.0));
                 if (need.isPresent()
+                        && !isDeferred(entry)
                         && need.get().isDue(entry.log.log().config().compaction())) {
                     // What has waited too long goes first.
                     var ratio = need.get().dirtyRatio() + (need.get().overdue() ? 1 : 0);
@@ -228,6 +234,13 @@ public final class LogCleaner implements AutoCloseable {
                 lock.unlock();
             }
         }
+    }
+
+    /// Without a pause the cleaner would ask a busy owner in a loop.
+    private boolean isDeferred(Entry entry) {
+        var busyAtNanos = entry.busyAtNanos;
+        return busyAtNanos.isPresent()
+                && nanoTime.getAsLong() - busyAtNanos.getAsLong() < config.backoff().toNanos();
     }
 
     private List<Entry> idle() {
@@ -284,6 +297,9 @@ public final class LogCleaner implements AutoCloseable {
                 throw e;
             }
             LOG.debug("{}: its cleaning was ended, for it is let go", entry.log.name());
+        } catch (OwnerBusyException e) {
+            entry.busyAtNanos = OptionalLong.of(nanoTime.getAsLong());
+            LOG.debug("{}", e.getMessage());
         } catch (IOException | RuntimeException | InternalError e) {
             failed(entry, e);
         } finally {

@@ -8,6 +8,7 @@ import java.io.IOException;
 public interface OwnerThread {
     /// Runs a step on the owner's thread and waits for its end.
     ///
+    /// @throws OwnerBusyException if the step was not run, and may be tried again later
     /// @throws IOException what the step has thrown; also if the log is not owned any more, and the step
     ///     was not run
     void run(Step step) throws IOException, InterruptedException;

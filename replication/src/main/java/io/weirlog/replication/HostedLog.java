@@ -2,6 +2,7 @@ package io.weirlog.replication;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.CleanableLog;
+import io.weirlog.log.OwnerBusyException;
 import io.weirlog.log.PartitionLog;
 import java.io.IOException;
 import java.util.Optional;
@@ -53,6 +54,9 @@ final class HostedLog implements CleanableLog {
         try {
             shard.await(done);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof OwnerBusyException busy) {
+                throw busy;
+            }
             throw new IOException("the owner of " + name() + " could not do a step of its compaction", e.getCause());
         }
     }

@@ -2,6 +2,7 @@ package io.weirlog.replication;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogPoisonedException;
+import io.weirlog.log.OwnerBusyException;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class LogUpkeep {
     /// Does what compaction wants done to the log.
     void run(OwnerThread.Step step) throws IOException {
         if (roles.isPromoting()) {
-            throw new IOException(host.name() + " is about to change its role: its log is cleaned another time");
+            throw new OwnerBusyException(host.name() + " is about to change its role: its log is cleaned another time");
         }
         try {
             step.run();

@@ -12,6 +12,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.core.PartitionMetadata;
@@ -35,17 +36,23 @@ final class LonePartition implements AutoCloseable {
     static final TopicPartition ID = new TopicPartition(new TopicId(new UUID(1, 2)), 0);
 
     private final Path folder;
+    private final Storage storage;
     private Partitions partitions;
 
     LonePartition(Path folder) throws IOException {
-        this.folder = folder;
-        this.partitions = create(folder);
+        this(folder, new FileStorage());
     }
 
-    private static Partitions create(Path folder) throws IOException {
+    LonePartition(Path folder, Storage storage) throws IOException {
+        this.folder = folder;
+        this.storage = storage;
+        this.partitions = create(folder, storage);
+    }
+
+    private static Partitions create(Path folder, Storage storage) throws IOException {
         return new Partitions(
                 SELF,
-                new FileStorage(),
+                storage,
                 new PartitionsConfig(
                         List.of(DataDirectory.of(folder)),
                         2,
@@ -74,7 +81,7 @@ final class LonePartition implements AutoCloseable {
     /// The broker begins its next life. No partition is assigned to it yet.
     void restart() throws IOException {
         close();
-        partitions = create(folder);
+        partitions = create(folder, storage);
     }
 
     // Roles.
