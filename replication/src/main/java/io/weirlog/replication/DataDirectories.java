@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,8 @@ final class DataDirectories {
     private final Map<String, Place> places = new HashMap<>();
     /// Directories whose deletion was interrupted.
     private final List<Path> deleted = new ArrayList<>();
+    /// The names of directories that the broker should have had at its start, until their logs are open.
+    private final Set<String> missing = new HashSet<>();
 
     /// @param users partitions that have been placed there and not left: while the directory of a deleted topic
     ///     goes, that of a new one with its name may be there already
@@ -184,6 +187,20 @@ final class DataDirectories {
     /// What the former life of the node was deleting when it ended.
     List<Path> deleted() {
         return List.copyOf(deleted);
+    }
+
+    /// Notes which partitions of a starting broker have no directory.
+    synchronized void expect(Set<String> names) {
+        names.stream().filter(name -> !places.containsKey(name)).forEach(missing::add);
+    }
+
+    /// Whether the directory was missing at the start, and no log has been opened in it since.
+    synchronized boolean wasMissing(Path directory) {
+        return missing.contains(nameOf(directory));
+    }
+
+    synchronized void opened(Path directory) {
+        missing.remove(nameOf(directory));
     }
 
     /// Puts aside the directories of partitions that are not in `expected`, by their names. One that cannot be

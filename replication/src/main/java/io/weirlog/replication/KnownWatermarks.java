@@ -8,6 +8,7 @@ import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,16 +19,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notes the partitions' high watermarks now and then, one file for each data directory, and knows those of the former
+/// Saves the partitions' high watermarks periodically, one file for each data directory, and knows those of the former
 /// life until their logs are open.
 ///
-/// What was below a watermark is committed for good, so an old note is as true as a new one, as long as the log still
-/// holds what it held then. A log that lost its end and grew again with other records does not: so no file may tell of
-/// more than the log that it was cut to.
+/// Records below a watermark are committed for good, so an old value is as true as a new one, as long as the log still
+/// holds what it held then. A log that lost its end and grew again with other records does not. Therefore:
 ///
-/// - The files of the former life are taken away as soon as they are read, until they are written anew.
-/// - What is known of a log is lowered to its end when it is opened.
-/// - After a truncation below what a file says, the file is written before anything is appended.
+/// - A watermark is lowered to the end of its log when the log is opened or truncated.
+/// - The lowered watermark is written before anything is appended ([#cut]).
+///
+/// Until then the file keeps the former value, through any number of starts: it is the only evidence that a log is
+/// missing or has lost its end ([Shortfall]).
 final class KnownWatermarks {
     private static final Logger LOG = LoggerFactory.getLogger(KnownWatermarks.class);
 
@@ -39,28 +41,53 @@ final class KnownWatermarks {
         private final Path path;
         /// Guarded by this object, for moments only: owners of partitions ask, also for those on other disks.
         private final Map<TopicPartition, Offset> known;
+        /// The watermarks of the former life whose logs have not been opened yet. Guarded by this object.
+        private final Map<TopicPartition, Offset> former;
+        /// Partitions for which the file may hold more than [#known] does. Guarded by this object.
+        private final Set<TopicPartition> lowered = new HashSet<>();
         /// Held while the disk works.
         private final ReentrantLock writing = new ReentrantLock();
         /// What the file holds; null if nobody knows. Under the lock for writing.
         private @Nullable Map<TopicPartition, Offset> written;
-        /// Whether there may be a file of this life.
-        private volatile boolean hasFile;
 
         Folder(Path path, Map<TopicPartition, Offset> known) {
             this.path = path;
             this.known = new HashMap<>(known);
+            this.former = new HashMap<>(known);
         }
 
         synchronized Offset get(TopicPartition id) {
             return known.getOrDefault(id, Offset.ZERO);
         }
 
-        synchronized void put(TopicPartition id, Offset offset) {
-            known.put(id, offset);
+        synchronized Optional<Offset> former(TopicPartition id) {
+            return Optional.ofNullable(former.get(id));
+        }
+
+        synchronized Offset opened(TopicPartition id, Offset end) {
+            former.remove(id);
+            known.putIfAbsent(id, Offset.ZERO);
+            lower(id, end);
+            return get(id);
+        }
+
+        /// @return whether the file may hold more than that
+        synchronized boolean lower(TopicPartition id, Offset end) {
+            if (get(id).isAfter(end)) {
+                known.put(id, end);
+                lowered.add(id);
+            }
+            return lowered.contains(id);
+        }
+
+        /// A watermark that was lowered during the write has to be written again.
+        private synchronized void saved(Map<TopicPartition, Offset> noted) {
+            lowered.removeIf(id -> !noted.getOrDefault(id, Offset.ZERO).isAfter(get(id)));
         }
 
         synchronized void forget(TopicPartition id) {
             known.remove(id);
+            former.remove(id);
         }
 
         synchronized void keepOnly(Set<TopicPartition> ids) {
@@ -89,10 +116,10 @@ final class KnownWatermarks {
                 if (!noted.equals(written)) {
                     // Until it is there, nobody knows which of the two the file holds.
                     written = null;
-                    hasFile = true;
                     HighWatermarkCheckpoint.write(storage, path, noted);
                     written = noted;
                 }
+                saved(noted);
             } finally {
                 writing.unlock();
             }
@@ -103,15 +130,15 @@ final class KnownWatermarks {
         this.storage = storage;
     }
 
-    /// Reads the files of all data directories that work and takes them away.
+    /// Reads the files of all data directories that work.
     ///
     /// @throws LogOpenException if a newer program wrote one of them
-    static KnownWatermarks take(Storage storage, DataDirectories directories) throws LogOpenException {
+    static KnownWatermarks read(Storage storage, DataDirectories directories) throws LogOpenException {
         var result = new KnownWatermarks(storage);
         for (var folder : directories.online()) {
             try {
                 result.folders.put(folder, result.new Folder(folder, HighWatermarkCheckpoint.read(storage, folder)));
-                storage.delete(folder.resolve(HighWatermarkCheckpoint.FILE));
+                // The former life may have died between the rename and the sync. Its older file must not come back.
                 storage.syncDirectory(folder);
             } catch (LogOpenException e) {
                 throw e;
@@ -123,17 +150,24 @@ final class KnownWatermarks {
         return result;
     }
 
-    /// The log was opened: what is known of its watermark, within the log. One that is opened anew in the same life
-    /// may have lost its end.
-    Offset opened(TopicPartition id, PartitionLog log) throws IOException {
-        var folder = of(log);
-        var end = log.logEndOffset();
-        if (folder.hasFile) {
-            cut(id, log);
-        }
-        var offset = folder.get(id);
-        var atMost = offset.isAfter(end) ? end : offset;
-        folder.put(id, atMost);
+    /// The watermark that the former life saved, until the log has been opened. A missing log is placed anew, so it
+    /// may have been in another data directory.
+    ///
+    /// @param directory of the log
+    Optional<Offset> ofFormerLife(TopicPartition id, Path directory) {
+        return of(StorageFailures.folderOf(directory))
+                .former(id)
+                .or(() -> folders.values().stream()
+                        .flatMap(folder -> folder.former(id).stream())
+                        .max(Offset::compareTo));
+    }
+
+    /// The log is taken into use: returns its known watermark, within the log. This writes nothing, so that one write
+    /// serves the many logs that a power failure may have shortened.
+    Offset opened(TopicPartition id, PartitionLog log) {
+        var own = of(log);
+        folders.values().stream().filter(folder -> !folder.equals(own)).forEach(folder -> folder.forget(id));
+        var atMost = own.opened(id, log.logEndOffset());
         return atMost.isBefore(log.logStartOffset()) ? log.logStartOffset() : atMost;
     }
 
@@ -145,20 +179,12 @@ final class KnownWatermarks {
         return folders.computeIfAbsent(path, unknown -> new Folder(unknown, Map.of()));
     }
 
-    /// The log ends earlier than before. To be called before anything is appended to it. Waits for the disk only if
-    /// something was noted that is gone.
+    /// To be called after a log was opened or truncated, before anything is appended to it. Waits for the disk only if
+    /// the file may hold a watermark beyond the log's end.
     void cut(TopicPartition id, PartitionLog log) throws IOException {
         var folder = of(log);
-        var end = log.logEndOffset();
-        var before = folder.get(id);
-        if (before.isAfter(end)) {
-            folder.put(id, end);
-            try {
-                folder.write();
-            } catch (IOException e) {
-                folder.put(id, before); // So that it is written when this is called again.
-                throw e;
-            }
+        if (folder.lower(id, log.logEndOffset())) {
+            folder.write();
         }
     }
 

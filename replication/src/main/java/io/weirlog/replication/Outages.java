@@ -4,6 +4,7 @@ import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.storage.DiskFull;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /// its data directory failed           the node starts again
 /// its disk is full                    there is room: it goes on as what it is by then
 /// its log is damaged (L3)             nobody counts on this replica: an empty log takes its place
+/// its log is missing or short (L3)    Shortfall allows it: the log is opened as it is
 /// ```
 ///
 /// However it went out of service, it asks to be left out of the in-sync set (see [Departure]).
@@ -24,6 +26,8 @@ import org.slf4j.LoggerFactory;
 /// For the owner thread.
 final class Outages {
     private static final Logger LOG = LoggerFactory.getLogger(Outages.class);
+    /// How long a damaged replica delays the start of its broker, if the controller does not let it leave.
+    private static final long LEAVING_MILLIS_MAX = 30_000;
 
     private final KeeperHost host;
     private final HostServices services;
@@ -31,10 +35,14 @@ final class Outages {
     private final RoleKeeper roles;
     private final PublishedView published;
     private final Departure departure;
-    /// Puts a new log in the place of one that is damaged, once this replica is not counted on any more.
-    private @Nullable Runnable replacement;
+    private @Nullable Repair repair;
     /// It is out of service until its disk has room again.
     private boolean awaitsRoom;
+
+    /// Brings a damaged replica back into service.
+    ///
+    /// @param sinceMillis when the damage was found
+    private record Repair(Predicate<PartitionAssignment> mayBegin, Runnable begin, long sinceMillis) {}
 
     Outages(KeeperHost host, HostServices services, ReplicaLog log, RoleKeeper roles, PublishedView published) {
         this.host = host;
@@ -50,8 +58,27 @@ final class Outages {
     /// The log is damaged: `replaced` is run once nobody counts on this replica any more, and is to end in
     /// [PartitionHost#open] or here again (L3).
     void stopUntilReplaced(Runnable replaced) {
-        replacement = replaced;
+        repair = new Repair(departure::isThrough, replaced, services.nowMillis());
         host.stop("its log is damaged and out of service until its records can come from its leader");
+    }
+
+    /// The log is missing or short: `open` is run once that can cost no other replica its records (L3).
+    void stopUntilHarmless(Shortfall found, Runnable open) {
+        repair = new Repair(assignment -> found.mayServe(assignment, services.self()), open, services.nowMillis());
+        host.stop("its log is damaged and out of service while another replica may have more: " + found.describe());
+    }
+
+    /// Whether a damaged replica is about to leave the complete ones. A starting broker waits for that before it asks
+    /// to be put into service. Otherwise it could be elected first and become the last complete replica, which cannot
+    /// leave.
+    boolean isLeaving() {
+        var pending = repair;
+        var assignment = host.assignment();
+        return pending != null
+                && published.isFailed()
+                && services.nowMillis() - pending.sinceMillis() < LEAVING_MILLIS_MAX
+                && assignment.isComplete(services.self())
+                && assignment.hasCompleteBesides(services.self());
     }
 
     /// Another partition has met a failure of the disk.
@@ -112,6 +139,9 @@ final class Outages {
 
     void tick() {
         leaveIfFailed();
+        if (repair != null) {
+            host.signalIfSettled();
+        }
         resumeIfThereIsRoom();
     }
 
@@ -127,11 +157,11 @@ final class Outages {
                         .propose(
                                 new IsrController.Change(assignment.id(), proposal),
                                 outcome -> host.later(() -> departed(outcome))));
-        var replaced = replacement;
-        if (replaced != null && departure.isThrough(assignment)) {
-            replacement = null;
+        var pending = repair;
+        if (pending != null && pending.mayBegin().test(assignment)) {
+            repair = null;
             published.publish(new PartitionView.Opening());
-            replaced.run();
+            pending.begin().run();
         }
     }
 

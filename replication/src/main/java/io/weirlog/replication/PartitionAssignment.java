@@ -14,13 +14,25 @@ import java.util.Set;
 /// What the metadata say of a partition that this broker hosts: all that replication ever learns of them.
 ///
 /// @param adding replicas that a reassignment adds
+/// @param elections who may lead besides the in-sync replicas
 public record PartitionAssignment(
         TopicPartition id,
         String topic,
         Optional<BrokerId> leader,
         PartitionMetadata metadata,
         Set<BrokerId> adding,
+        Elections elections,
         LogConfig logConfig) {
+    /// @param eligible replicas outside the in-sync set that still have all acknowledged records (R11)
+    /// @param unclean `unclean.leader.election.enable`
+    public record Elections(Set<BrokerId> eligible, boolean unclean) {
+        public static final Elections IN_SYNC_ONLY = new Elections(Set.of(), false);
+
+        public Elections {
+            eligible = Set.copyOf(eligible);
+        }
+    }
+
     public PartitionAssignment {
         adding = Set.copyOf(adding);
     }
@@ -32,7 +44,7 @@ public record PartitionAssignment(
             Optional<BrokerId> leader,
             PartitionMetadata metadata,
             LogConfig logConfig) {
-        this(id, topic, leader, metadata, Set.of(), logConfig);
+        this(id, topic, leader, metadata, Set.of(), Elections.IN_SYNC_ONLY, logConfig);
     }
 
     /// A new partition that has its leader for its only replica.
@@ -54,6 +66,15 @@ public record PartitionAssignment(
     /// Whether a replica is being added and nobody counts on it yet.
     boolean isOnlyAdded(BrokerId replica) {
         return adding.contains(replica) && !metadata.inSync().contains(replica);
+    }
+
+    /// Whether the controller counts on the replica to have all acknowledged records, and may elect it cleanly (R2).
+    boolean isComplete(BrokerId replica) {
+        return metadata.inSync().contains(replica) || elections.eligible().contains(replica);
+    }
+
+    boolean hasCompleteBesides(BrokerId replica) {
+        return metadata.replicas().stream().anyMatch(other -> !other.equals(replica) && isComplete(other));
     }
 
     /// Whether nothing has ever happened to the partition, so that it has no records anywhere.

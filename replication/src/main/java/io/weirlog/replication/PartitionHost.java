@@ -216,7 +216,9 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     @Override
     public void signalIfSettled() {
-        if (!roles.isPromoting() && (log.isOpen() || !(published.current() instanceof PartitionView.Opening))) {
+        if (!roles.isPromoting()
+                && !outages.isLeaving()
+                && (log.isOpen() || !(published.current() instanceof PartitionView.Opening))) {
             settlement.signal();
         }
     }

@@ -1,5 +1,6 @@
 package io.weirlog.replication;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CleanerStats;
@@ -42,13 +43,21 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final RecoveryProgress progress;
     private final DirectoryTurns turns = new DirectoryTurns();
     private final LogDisposal disposal;
+    private final Shortfalls shortfalls;
     private volatile boolean closing;
 
     /// What all logs have in common.
     record Disk(Storage storage, DataDirectories directories, StorageFailures failures, KnownWatermarks watermarks) {}
 
     /// @param later deletes files some time after they left their logs
-    PartitionLogs(Disk disk, PartitionsConfig config, ReplicationClock clock, Execution execution, DelayedTasks later) {
+    PartitionLogs(
+            BrokerId self,
+            Disk disk,
+            PartitionsConfig config,
+            ReplicationClock clock,
+            Execution execution,
+            DelayedTasks later) {
+        this.shortfalls = new Shortfalls(self, disk);
         this.storage = disk.storage();
         this.directories = disk.directories();
         this.failures = disk.failures();
@@ -166,7 +175,18 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     private long openIn(Path directory, PartitionHost host) {
         try {
+            var missing = shortfalls.ofMissing(directory, host.assignment());
+            if (missing.isPresent() && shortfalls.keepsOut(missing.get(), host.assignment())) {
+                stayOutFor(missing.get(), host);
+                return 0;
+            }
             var log = openLog(directory, host.assignment());
+            var shortened = shortfalls.ofOpened(log, host.assignment());
+            if (missing.isEmpty() && shortened.isPresent() && shortfalls.keepsOut(shortened.get(), host.assignment())) {
+                disposal.close(log);
+                stayOutFor(shortened.get(), host);
+                return 0;
+            }
             var watermark = makeReady(log, host);
             inOwnersThread(host, () -> hand(log, watermark, host));
             return log.sizeBytes();
@@ -189,11 +209,24 @@ final class PartitionLogs implements PartitionHost.Disk {
         return 0;
     }
 
+    private void stayOutFor(Shortfall found, PartitionHost host) {
+        inOwnersThread(
+                host,
+                () -> host.outages().stopUntilHarmless(found, () -> {
+                    if (!closing) {
+                        turns.hold(host);
+                        recovering.execute(() -> openNow(found.directory(), host));
+                    }
+                }));
+        turns.leave(host);
+    }
+
     /// Before the owner gets the log.
     ///
     /// @return what is known to be committed of it
     private Offset makeReady(PartitionLog log, PartitionHost host) throws IOException {
         try {
+            directories.opened(log.directory());
             var watermark = watermarks.opened(host.assignment().id(), log);
             if (log.config().compacted() && !log.compaction().deletes().isNoted()) {
                 // An older program may have dropped any that were committed. What is noted must outlast what it is

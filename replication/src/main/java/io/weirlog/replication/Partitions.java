@@ -115,12 +115,13 @@ public final class Partitions implements AutoCloseable {
         this.directories = DataDirectories.scan(disks, config.dataDirectories());
         this.failedSyncs = FailedSyncs.read(disks, directories);
         var storage = new WatchedSyncs(disks, failedSyncs);
-        this.watermarks = KnownWatermarks.take(storage, directories);
+        this.watermarks = KnownWatermarks.read(storage, directories);
         this.hosted = new HostedPartitions(config, clock, execution, failure::complete);
         this.failures = new DirectoryFailures(directories, hosted.all(), clock::wallMillis, failure::complete);
         this.syncer = LogSyncer.of(storage, directories.online(), config.sync(), execution, clock::nanoTime);
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
         this.logs = new PartitionLogs(
+                self,
                 new PartitionLogs.Disk(logStorage, directories, failures, watermarks),
                 config,
                 clock,
@@ -207,8 +208,10 @@ public final class Partitions implements AutoCloseable {
     }
 
     /// Puts aside the directories of partitions that are not in `expected` (by display name), for an operator to
-    /// look at. For the time before the first partition is assigned.
+    /// look at. Expected ones that are not there count as lost ([Shortfall]). For the time before the first partition
+    /// is assigned.
     public void quarantineUnexpected(Set<String> expected) {
+        directories.expect(expected);
         disposal.quarantineUnexpected(expected);
     }
 

@@ -38,6 +38,7 @@ class AddedReplicaTest extends ThreeBrokers {
                 first.leader(),
                 new PartitionMetadata(metadata.leaderEpoch(), 1, ALL, List.of(ONE, TWO), 1, metadata.brokers()),
                 Set.of(THREE),
+                PartitionAssignment.Elections.IN_SYNC_ONLY,
                 first.logConfig());
         for (var broker : brokers.values()) {
             broker.assign(moving);

@@ -1,7 +1,6 @@
 package io.weirlog.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,7 +61,7 @@ class KnownWatermarksTest {
 
     private KnownWatermarks take(Map<TopicPartition, Offset> noted) throws IOException {
         HighWatermarkCheckpoint.write(storage, folder, noted);
-        return KnownWatermarks.take(storage, DataDirectories.scan(storage, List.of(DataDirectory.of(folder))));
+        return KnownWatermarks.read(storage, DataDirectories.scan(storage, List.of(DataDirectory.of(folder))));
     }
 
     private Map<TopicPartition, Offset> onDisk() throws IOException {
@@ -86,9 +85,11 @@ class KnownWatermarksTest {
     @Test
     void noFileOutlivesTheLogThatItToldOf() throws IOException {
         var known = take(Map.of(ID, new Offset(99)));
-        assertFalse(Files.exists(folder.resolve(HighWatermarkCheckpoint.FILE)));
+        assertEquals(Map.of(ID, new Offset(99)), onDisk(), "the next start needs it if this one is cut short");
+        assertEquals(Optional.of(new Offset(99)), known.ofFormerLife(ID, log.directory()));
         assertEquals(new Offset(20), known.opened(ID, log));
-        known.write(folder, Map.of());
+        assertEquals(Optional.empty(), known.ofFormerLife(ID, log.directory()));
+        known.cut(ID, log);
         assertEquals(Map.of(ID, new Offset(20)), onDisk());
         log.truncateTo(new Offset(15));
         known.cut(ID, log);
@@ -107,7 +108,7 @@ class KnownWatermarksTest {
     void aNoteLowersNothingThatAFileMayTell() throws IOException {
         var failing = new FailingStorage();
         HighWatermarkCheckpoint.write(storage, folder, Map.of());
-        var known = KnownWatermarks.take(
+        var known = KnownWatermarks.read(
                 failing.storage(), DataDirectories.scan(storage, List.of(DataDirectory.of(folder))));
         known.opened(ID, log);
         known.write(folder, Map.of(ID, () -> following(20)));
@@ -133,6 +134,7 @@ class KnownWatermarksTest {
         known.write(folder, Map.of());
         log.truncateTo(new Offset(15));
         assertEquals(new Offset(15), known.opened(ID, log));
+        known.cut(ID, log);
         assertEquals(Map.of(ID, new Offset(15)), onDisk());
     }
 
@@ -141,7 +143,7 @@ class KnownWatermarksTest {
         Files.createDirectories(folder.resolve("b").resolve(HighWatermarkCheckpoint.FILE));
         var directories =
                 DataDirectories.scan(storage, List.of(DataDirectory.of(folder), DataDirectory.of(folder.resolve("b"))));
-        KnownWatermarks.take(storage, directories);
+        KnownWatermarks.read(storage, directories);
         assertEquals(List.of(folder), directories.online());
         assertTrue(directories.states().containsKey(folder.resolve("b")));
     }

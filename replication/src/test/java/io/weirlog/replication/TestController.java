@@ -78,6 +78,22 @@ final class TestController implements IsrController {
         publish();
     }
 
+    /// Begins a new leader epoch with this in-sync set, led by its first member: after a restart of all brokers, or by
+    /// an unclean election.
+    synchronized void restartWith(List<BrokerId> inSync) {
+        var before = current.metadata();
+        current = assignment(
+                Optional.of(inSync.getFirst()),
+                new PartitionMetadata(
+                        before.leaderEpoch().next(),
+                        before.partitionEpoch() + 1,
+                        before.replicas(),
+                        inSync,
+                        before.inSyncMin(),
+                        before.brokers()));
+        publish();
+    }
+
     /// The broker may join again.
     synchronized void unfence() {
         var before = current.metadata();
@@ -109,6 +125,9 @@ final class TestController implements IsrController {
             return new Outcome.Refused(true);
         }
         var inSync = proposal.inSync().stream().map(IsrProposal.Member::id).toList();
+        if (inSync.isEmpty()) {
+            return new Outcome.Refused(false); // The last complete replica stays.
+        }
         // A leader that leaves hands over.
         boolean stays = current.leader().filter(inSync::contains).isPresent();
         var epoch = stays ? before.leaderEpoch() : before.leaderEpoch().next();

@@ -200,6 +200,8 @@ public final class Broker implements MetadataListener {
                                 partition.settledReplicas().size()),
                         standings),
                 Set.copyOf(partition.addingReplicas()),
+                new PartitionAssignment.Elections(
+                        Set.copyOf(partition.eligibleLeaderReplicas()), topicSettings.uncleanElection()),
                 topicSettings.logConfig());
     }
 

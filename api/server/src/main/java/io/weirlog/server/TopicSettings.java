@@ -20,7 +20,9 @@ public final class TopicSettings {
 
     /// @param compression what plain records are compressed with; empty: as the writer likes
     /// @param minInSyncReplicas `min.insync.replicas`
-    public record Settings(LogConfig logConfig, Optional<Compression> compression, int minInSyncReplicas) {}
+    /// @param uncleanElection `unclean.leader.election.enable`
+    public record Settings(
+            LogConfig logConfig, Optional<Compression> compression, int minInSyncReplicas, boolean uncleanElection) {}
 
     /// @param producerExpiration `producer.id.expiration.ms`, which is the node's and not a topic's
     public TopicSettings(Duration producerExpiration) {
@@ -45,7 +47,8 @@ public final class TopicSettings {
         return new Settings(
                 logConfig(effective),
                 Compression.fromName(effective.text(TopicConfigs.COMPRESSION_TYPE)),
-                effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS));
+                effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
+                effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
     }
 
     private LogConfig logConfig(EffectiveConfigs configs) {

@@ -6,6 +6,8 @@ import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.core.MetadataCommand;
 import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.TopicConfigs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -69,5 +71,26 @@ final class SimSetUp {
                 configs));
         cluster.groups.setUp();
         cluster.transactions.setUp();
+        cluster.nodes().forEach(this::createDirectories);
+    }
+
+    /// A broker takes a directory that is missing at its start for a lost log. The earlier life that these metadata
+    /// imply has spread them over its folders by turns.
+    private void createDirectories(SimNode node) {
+        var folders = node.folders();
+        var created = 0;
+        try {
+            for (var topic : metadata.latest().topics().byNames()) {
+                for (var partition : topic.partitions()) {
+                    if (partition.replicas().contains(node.id())) {
+                        var folder = folders.get(created++ % folders.size());
+                        node.disk().createDirectories(folder.resolve(topic.name() + "-" + partition.partition()));
+                        node.disk().syncDirectory(folder);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

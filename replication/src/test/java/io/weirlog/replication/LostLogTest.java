@@ -1,0 +1,182 @@
+package io.weirlog.replication;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Durability;
+import io.weirlog.common.Offset;
+import io.weirlog.log.LogConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// All brokers stop with ten committed records. The first one comes back with less, and the controller elects it.
+class LostLogTest extends ThreeBrokers {
+    private static final String LOG = "orders-0";
+
+    @Override
+    Duration lagMax() {
+        return Duration.ofMinutes(1);
+    }
+
+    /// Keeps a copy of the first broker's data directory as it was with four records.
+    private void writeAndStop(Durability durability) throws Exception {
+        start(LogConfig.builder().durability(durability).build(), 1);
+        appended(ONE);
+        appended(ONE);
+        awaitSameLogs(ALL, 4);
+        stopAll();
+        copy(first(), older());
+        restartWith(ALL);
+        for (var i = 0; i < 3; i++) {
+            appended(ONE);
+        }
+        awaitSameLogs(ALL, 10);
+        stopAll();
+    }
+
+    private Path first() {
+        return folder.resolve(ONE.toString());
+    }
+
+    private Path older() {
+        return folder.resolve("older");
+    }
+
+    private void stopAll() {
+        reachable.clear();
+        brokers.values().forEach(Partitions::close);
+        brokers.clear();
+    }
+
+    private void startAll() throws IOException {
+        for (var id : ALL) {
+            start(id);
+            broker(id).quarantineUnexpected(Set.of(LOG));
+        }
+    }
+
+    private void restartWith(List<BrokerId> inSync) throws Exception {
+        startAll();
+        controller().restartWith(inSync);
+        for (var id : ALL) {
+            assertTrue(broker(id).awaitOpen(List.of(ID), 20_000));
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (var file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (var files = Files.walk(directory)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private void putOlderLogBack() throws IOException {
+        delete(first().resolve(LOG));
+        copy(older().resolve(LOG), first().resolve(LOG));
+    }
+
+    private PartitionView view(BrokerId broker) {
+        return broker(broker).view(ID).orElseThrow();
+    }
+
+    private void assertHealed() throws Exception {
+        var leader = controller().current().leader().orElseThrow();
+        await(() -> view(leader) instanceof PartitionView.Leading);
+        assertEquals(new Offset(10), appended(leader).baseOffset());
+        await(() -> controller().current().metadata().inSync().equals(ALL));
+        awaitSameLogs(ALL, 12);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aMissingLogIsCopiedFromAnotherReplica(Durability durability) throws Exception {
+        writeAndStop(durability);
+        delete(first().resolve(LOG));
+        restartWith(ALL);
+        assertHealed();
+    }
+
+    @Test
+    void aMissingLogIsNoticedWithoutASavedWatermark() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        delete(first());
+        restartWith(ALL);
+        assertHealed();
+    }
+
+    @Test
+    void anOlderCopyOfALogIsKeptAndCatchesUp() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        putOlderLogBack();
+        restartWith(ALL);
+        assertHealed();
+        assertFalse(Files.exists(first().resolve(LOG + ".stray")));
+    }
+
+    /// A broker asks to be put into service once its partitions are open.
+    @Test
+    void theStartWaitsUntilTheReplicaHasLeftAndARestartKeepsTheEvidence() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        putOlderLogBack();
+        withoutController.add(ONE);
+        startAll();
+        broker(ONE).assign(controller().current());
+        await(() -> !(view(ONE) instanceof PartitionView.Opening));
+        assertInstanceOf(PartitionView.Failed.class, view(ONE));
+        assertFalse(broker(ONE).awaitOpen(List.of(ID), 50));
+        stopAll();
+        withoutController.clear();
+        restartWith(ALL);
+        assertHealed();
+    }
+
+    @Test
+    void theLastCompleteReplicaWaitsForTheOperator() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        putOlderLogBack();
+        restartWith(List.of(ONE));
+        var message = assertInstanceOf(PartitionView.Failed.class, view(ONE)).message();
+        assertTrue(message.endsWith(LOG + " ends at offset 4, but was committed up to offset 10"), message);
+        assertEquals(10, highWatermark(TWO));
+        stopAll();
+        Files.delete(first().resolve(HighWatermarkCheckpoint.FILE));
+        restartWith(List.of(ONE));
+        assertEquals(new Offset(4), appended(ONE).baseOffset());
+    }
+
+    @Test
+    void anOnlyReplicaContinuesWithoutItsRecords() throws Exception {
+        try (var lone = new LonePartition(folder)) {
+            lone.host(LogConfig.defaults());
+            lone.append();
+            lone.close();
+            delete(folder.resolve(LOG));
+            lone.restart();
+            lone.host(LogConfig.defaults());
+            assertEquals(
+                    Offset.ZERO,
+                    assertInstanceOf(AppendResult.Appended.class, lone.append()).baseOffset());
+        }
+    }
+}
