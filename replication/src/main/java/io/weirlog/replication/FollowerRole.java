@@ -65,6 +65,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     }
 
     void start() {
+        changed(assignment);
         try {
             // What may not have been noted when the log was cut.
             noteCut();
@@ -119,7 +120,8 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void changed(PartitionAssignment changed) {
-        // Whom the in-sync set counts is the leader's affair.
+        step(new FollowerEvent.Assigned(
+                changed.isComplete(services.self()), changed.logConfig().compacted()));
     }
 
     @Override
@@ -174,6 +176,14 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
                 noteCut();
                 step(new FollowerEvent.LogCut());
             }
+            case FollowerEffect.ReportLeaderLacks(var from) ->
+                LOG.error(
+                        "{}: this replica keeps its log and does not follow. Stop broker {}: it leads without the"
+                                + " committed records from offset {} to {}, though its election was clean (R12)",
+                        host.name(),
+                        assignment.leader().orElseThrow(),
+                        from,
+                        follower.highWatermark());
             case FollowerEffect.NoteDroppedDeletes(var end) -> {
                 // A leader of version 0.1.0 does not say what it lacks, not even of a log that is not compacted.
                 if (log.config().compacted()) {

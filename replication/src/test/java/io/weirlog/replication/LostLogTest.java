@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
@@ -17,9 +20,12 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /// All brokers stop with ten committed records. The first one comes back with less, and the controller elects it.
 class LostLogTest extends ThreeBrokers {
@@ -163,6 +169,35 @@ class LostLogTest extends ThreeBrokers {
         Files.delete(first().resolve(HighWatermarkCheckpoint.FILE));
         restartWith(List.of(ONE));
         assertEquals(new Offset(4), appended(ONE).baseOffset());
+    }
+
+    /// The saved watermarks are as old as the log, or gone with its files, so only the followers can tell.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followersKeepWhatACleanlyElectedLeaderLacks(boolean emptied) throws Exception {
+        writeAndStop(Durability.FSYNC);
+        delete(first());
+        if (emptied) {
+            Files.createDirectories(first().resolve(LOG));
+        } else {
+            copy(older(), first());
+        }
+        var logged = new ListAppender<ILoggingEvent>();
+        logged.list = new CopyOnWriteArrayList<>();
+        logged.start();
+        var logger = (Logger) LoggerFactory.getLogger(FollowerRole.class);
+        logger.addAppender(logged);
+        try {
+            restartWith(ALL);
+            await(() -> highWatermark(TWO) < 10 || logged.list.size() >= 2);
+        } finally {
+            logger.detachAppender(logged);
+        }
+        assertEquals(List.of(10L, 10L), List.of(highWatermark(TWO), highWatermark(THREE)));
+        var message = logged.list.getFirst().getFormattedMessage();
+        assertTrue(message.contains("Stop broker 1") && message.contains((emptied ? 0 : 4) + " to 10"), message);
+        controller().restartWith(List.of(TWO, THREE));
+        assertHealed();
     }
 
     @Test

@@ -105,7 +105,7 @@ class StuckFollowersTest extends ThreeBrokers {
             files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
         }
         start(TWO);
-        controller().elect(TWO);
+        controller().restartWith(List.of(TWO));
         await(() -> broker(THREE).view(ID).orElseThrow() instanceof PartitionView.Failed);
         disk.makeRoom(notes);
         await(() -> broker(THREE).view(ID).orElseThrow() instanceof PartitionView.Following);

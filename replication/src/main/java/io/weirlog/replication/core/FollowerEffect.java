@@ -13,6 +13,9 @@ public sealed interface FollowerEffect {
     /// Drop the whole log and go on there, durably; answered by [FollowerEvent.LogCut].
     record StartLogAt(Offset start) implements FollowerEffect {}
 
+    /// Report that the leader lacks committed records from there on. The follower keeps them and does not follow.
+    record ReportLeaderLacks(Offset from) implements FollowerEffect {}
+
     /// Note, durably, that the log lacks deletes up to there; see [io.weirlog.log.DroppedDeletes].
     record NoteDroppedDeletes(Offset end) implements FollowerEffect {}
 

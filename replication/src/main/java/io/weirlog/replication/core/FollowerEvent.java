@@ -9,6 +9,12 @@ public sealed interface FollowerEvent {
 
     record Received(LeaderMessage message) implements FollowerEvent {}
 
+    /// What the metadata say in this leader epoch, at the beginning and after each change.
+    ///
+    /// @param complete whether this replica is in sync or eligible
+    /// @param compacted whether the topic is
+    record Assigned(boolean complete, boolean compacted) implements FollowerEvent {}
+
     /// The log was cut or started over, as asked.
     record LogCut() implements FollowerEvent {}
 

@@ -19,6 +19,7 @@ import java.util.List;
 /// Opening       Received: Accepted               NoteDroppedDeletes, watermark, Ack, SyncLog Following
 ///               Received: Diverged               CutLog                                      Cutting
 ///               Received: StartOver              StartLogAt                                  Cutting
+///               either, against CommittedRecords ReportLeaderLacks                           Disconnected
 ///               Received: Refused                                                            Waiting
 /// Cutting       LogCut                           Send: Open                                  Opening
 /// Following     Received: Batches                Append                                      Following
@@ -60,6 +61,7 @@ public class FollowerPartition {
 
     private final Terms terms;
     private final LogOutline log;
+    private final CommittedRecords committed;
     private State state = State.DISCONNECTED;
     private StreamSession session;
     private Offset highWatermark;
@@ -79,6 +81,7 @@ public class FollowerPartition {
             Terms terms, LogOutline log, Offset knownHighWatermark, StreamSession lastSession, long nowMillis) {
         this.terms = terms;
         this.log = log;
+        this.committed = new CommittedRecords(log);
         this.session = lastSession;
         this.nowMillis = nowMillis;
         var atMost = earlier(knownHighWatermark, log.end());
@@ -123,6 +126,7 @@ public class FollowerPartition {
             case FollowerEvent.Disconnected() -> state = State.DISCONNECTED;
             case FollowerEvent.Received(var message) when owns(message) -> onMessage(message, effects);
             case FollowerEvent.Received stale -> {}
+            case FollowerEvent.Assigned assigned -> committed.assigned(assigned);
             case FollowerEvent.LogCut() -> onCut(effects);
             case FollowerEvent.Appended() -> onAppended(effects);
             case FollowerEvent.BatchesRejected() -> giveUp(effects);
@@ -144,10 +148,7 @@ public class FollowerPartition {
             case LeaderMessage.Accepted accepted when state == State.OPENING -> onAccepted(accepted, effects);
             case LeaderMessage.Diverged diverged when state == State.OPENING -> onDiverged(diverged, effects);
             case LeaderMessage.StartOver(var owned, var start)
-            when state == State.OPENING -> {
-                state = State.CUTTING;
-                effects.add(new FollowerEffect.StartLogAt(start));
-            }
+            when state == State.OPENING -> onStartOver(start, effects);
             case LeaderMessage.Batches batches when state == State.FOLLOWING -> onBatches(batches, effects);
             case LeaderMessage.Moved(var owned, var progress)
             when mayAdopt() -> {
@@ -200,8 +201,27 @@ public class FollowerPartition {
     private void onDiverged(LeaderMessage.Diverged diverged, List<FollowerEffect> effects) {
         var to = cutFor(diverged);
         Invariant.check(!to.isAfter(log.end()), "R5: cut to %s beyond %s", to, log.end());
-        state = State.CUTTING;
-        effects.add(new FollowerEffect.CutLog(to));
+        if (committed.mayCutTo(to, highWatermark)) {
+            state = State.CUTTING;
+            effects.add(new FollowerEffect.CutLog(to));
+        } else {
+            keepLog(to, effects);
+        }
+    }
+
+    private void onStartOver(Offset start, List<FollowerEffect> effects) {
+        if (committed.mayStartOverAt(start, highWatermark)) {
+            state = State.CUTTING;
+            effects.add(new FollowerEffect.StartLogAt(start));
+        } else {
+            keepLog(start, effects);
+        }
+    }
+
+    /// The leader's answer cannot change in this epoch, so the follower asks again only on a new stream.
+    private void keepLog(Offset lackedFrom, List<FollowerEffect> effects) {
+        state = State.DISCONNECTED;
+        effects.add(new FollowerEffect.ReportLeaderLacks(lackedFrom));
     }
 
     /// R5. If the own log lacks the epoch, the answer is that of a lower one, and the leader has to be asked about it.

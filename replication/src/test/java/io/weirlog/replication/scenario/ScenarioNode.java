@@ -286,6 +286,8 @@ final class ScenarioNode {
                     self.log.truncateFullyAndStartAt(start);
                     follow(new FollowerEvent.LogCut());
                 }
+                case FollowerEffect.ReportLeaderLacks(var from) ->
+                    throw new AssertionError("the leader lacks committed records from " + from);
                 case FollowerEffect.NoteDroppedDeletes(var end) ->
                     self.log.compaction().deletes().noteUpTo(end);
                 case FollowerEffect.Append(var batches) -> append(batches);
