@@ -12,6 +12,7 @@ import io.weirlog.replication.core.LeaderEvent;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.LeaderPartition;
 import io.weirlog.replication.core.LogOutline;
+import io.weirlog.replication.core.RunningTime;
 import io.weirlog.replication.link.FollowerStream;
 import java.io.IOException;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ final class LeaderRole implements PartitionRole {
     private final PublishedView published;
     private final PartitionLog log;
     private final LeaderPartition leader;
+    private final RunningTime time;
     private final LeaderAppends appends;
     private final ProofRequests proofRequests = new ProofRequests();
     private final Map<BrokerId, FollowerStream> streams = new HashMap<>();
@@ -55,8 +57,10 @@ final class LeaderRole implements PartitionRole {
                 services.self(),
                 assignment.logConfig().durability(),
                 services.lagMax().toMillis());
+        var nowMillis = services.nowMillis();
+        this.time = new RunningTime(nowMillis);
         this.leader = new LeaderPartition(
-                terms, assignment.metadata(), LogOutline.of(openLog), published.highWatermark(), services.nowMillis());
+                terms, assignment.metadata(), LogOutline.of(openLog), published.highWatermark(), nowMillis);
         var transactions =
                 new LeaderTransactions(services.clock(), task -> host.whileIn(this, task, () -> {}), this::append);
         this.appends = new LeaderAppends(
@@ -118,7 +122,7 @@ final class LeaderRole implements PartitionRole {
 
     @Override
     public void tick(long nowMillis) {
-        step(new LeaderEvent.Tick(nowMillis));
+        step(new LeaderEvent.Tick(time.tick(nowMillis)));
         published.lags(leader.lags());
     }
 

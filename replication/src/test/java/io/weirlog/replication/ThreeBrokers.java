@@ -98,12 +98,21 @@ abstract class ThreeBrokers {
                                 Duration.ofSeconds(1),
                                 CleanerConfig.DEFAULTS)
                         .withRoom(new Room(id)),
-                ReplicationClock.SYSTEM,
+                clock(id),
                 transport,
                 changes -> (withoutController.contains(id) ? IsrController.NONE : controller()).alter(changes));
         transports.put(id, transport);
         brokers.put(id, broker);
         reachable.put(id, broker.followers());
+    }
+
+    ReplicationClock clock(BrokerId broker) {
+        return ReplicationClock.SYSTEM;
+    }
+
+    /// `replica.lag.time.max.ms`
+    Duration lagMax() {
+        return Duration.ofMillis(600);
     }
 
     private final class Room implements DiskRoom {
