@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// The pause doubles with each failure in a row, up to a bound, less a random part, so that the followers of a broker
-/// that comes back do not all come at once.
+/// that comes back do not all come at once. The count starts again once a stream has worked for as long as that bound:
+/// a stream that breaks at the same message each time has delivered others before it.
 ///
 /// All of it happens in the outbox, one thing after the other.
 public final class LeaderLink {
@@ -114,6 +115,7 @@ public final class LeaderLink {
     }
 
     private long heardMillis;
+    private long connectedMillis;
 
     LeaderLink(
             BrokerId leader,
@@ -231,6 +233,7 @@ public final class LeaderLink {
     private void connect(long nowMillis) {
         var opened = new Connection();
         connection = opened;
+        connectedMillis = nowMillis;
         heardMillis = nowMillis;
         opened.outbound = transport.connect(leader, opened);
         users.values().forEach(User::connected);
@@ -242,7 +245,7 @@ public final class LeaderLink {
         }
         LOG.info("the stream to leader broker {} ended: {}", leader, why);
         connection = null;
-        failures = ended.heard ? 1 : failures + 1;
+        failures++;
         var pause = Math.min(timing.pauseMillisMin() << Math.min(failures - 1, 16), timing.pauseMillisMax());
         nextAttemptMillis = heardMillis + pause / 2 + random.get().nextLong(pause / 2 + 1);
         users.values().forEach(User::disconnected);
@@ -271,7 +274,9 @@ public final class LeaderLink {
             giveBack(credit, 1);
             flush(credit);
             open.heard = false;
-            failures = 0;
+            if (nowMillis - connectedMillis >= timing.pauseMillisMax()) {
+                failures = 0;
+            }
             heardMillis = nowMillis;
         } else if (nowMillis - heardMillis > timing.silenceMillisMax()) {
             if (open.outbound != null) {

@@ -97,6 +97,30 @@ class LeaderLinkTest {
     }
 
     @Test
+    void aStreamThatEndsSoonAfterItsFirstMessagesIsOpenedLessAndLessOften() {
+        link.attach(PARTITION, user, 0);
+        var nowMillis = 0L;
+        var pauseMillis = 0L;
+        for (var i = 0; i < 8; i++) {
+            streams.getLast().heartbeat();
+            nowMillis += TICK_MILLIS;
+            link.tick(nowMillis);
+            streams.getLast().heartbeat();
+            streams.getLast().ended("a frame cannot be read");
+            pauseMillis = millisToNextStream(nowMillis);
+            nowMillis += pauseMillis;
+        }
+        assertTrue(pauseMillis >= LeaderLink.Timing.DEFAULT.pauseMillisMax() / 2, "after " + pauseMillis + " ms");
+        for (var i = 0; i < 10; i++) {
+            streams.getLast().heartbeat();
+            nowMillis += TICK_MILLIS;
+            link.tick(nowMillis);
+        }
+        streams.getLast().ended("the connection was reset");
+        assertEquals(TICK_MILLIS, millisToNextStream(nowMillis), "after a stream that has worked");
+    }
+
+    @Test
     void whatALostStreamSaysLateEndsNoOther() {
         link.attach(PARTITION, user, 0);
         var first = streams.getFirst();
