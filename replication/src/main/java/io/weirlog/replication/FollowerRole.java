@@ -31,6 +31,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     private final PartitionLog log;
     private final LeaderLink link;
     private final FollowerPartition follower;
+    private final NewestMoved moved = new NewestMoved();
 
     /// @param assignment with a leader
     /// @param lastSession that no attempt of this replica to follow has the number of
@@ -98,7 +99,11 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void received(FromLeader message, Runnable done) {
-        host.whileIn(this, () -> step(new FollowerEvent.Received(message.message())), done);
+        // A `Moved` holds no memory of the network, so it may outlive `done`.
+        moved.add(message.message())
+                .ifPresentOrElse(
+                        waiting -> host.whileIn(this, () -> step(new FollowerEvent.Received(waiting.take())), done),
+                        done);
     }
 
     // On the owner's thread.

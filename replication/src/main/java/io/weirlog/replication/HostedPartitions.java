@@ -23,6 +23,9 @@ final class HostedPartitions {
     private final Map<Path, List<Shard>> owners = new LinkedHashMap<>();
     private final List<Shard> shards = new ArrayList<>();
     private final Map<TopicPartition, PartitionHost> hosts = new ConcurrentHashMap<>();
+    /// Owners with a tick in their queue. An owner whose disk hangs gets no second one.
+    private final Set<Shard> ticking = ConcurrentHashMap.newKeySet();
+
     private volatile boolean closing;
 
     /// @param onDeath told if an owner ends by an error, after which its partitions answer nobody
@@ -100,13 +103,14 @@ final class HostedPartitions {
     /// What fails in one partition must not keep the tick from the others.
     void tick(LongSupplier nowMillis) {
         for (var shard : shards) {
-            if (!closing) {
+            if (!closing && ticking.add(shard)) {
                 shard.executeIfAlive(() -> tick(shard, nowMillis.getAsLong()));
             }
         }
     }
 
     private void tick(Shard shard, long nowMillis) {
+        ticking.remove(shard);
         for (var host : hosts.values()) {
             if (host.shard().equals(shard)) {
                 host.tick(nowMillis);

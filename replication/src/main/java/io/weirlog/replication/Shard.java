@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// It works in turns: it takes what has come in meanwhile, lets each partition collect its part, and ends the turn for
 /// each partition once, so that a partition writes once a turn however many requests came. Appends come through a
 /// bounded inbox. Control tasks have their own, unbounded by type but not in fact: each partition has at most one sync
-/// under way, and roles change only by metadata.
+/// in flight, roles change only by metadata, and a leader's messages are bounded by credit and by [NewestMoved].
 final class Shard implements Execution.Turns, AutoCloseable {
     /// Writing a batch of this size takes longer than waking a thread. The thread that brings it can receive and
     /// check the next one meanwhile, so one connection uses several processors.

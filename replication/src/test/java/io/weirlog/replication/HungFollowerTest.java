@@ -1,0 +1,40 @@
+package io.weirlog.replication;
+
+import static io.weirlog.replication.LoneFollower.progress;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.log.LogConfig;
+import io.weirlog.replication.core.LeaderMessage;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A follower's disk hangs in a write, and its leader goes on.
+class HungFollowerTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void onlyTheNewestWatermarkWaitsAndItPassesNoBatch() throws Exception {
+        try (var follower = new LoneFollower(folder)) {
+            follower.assign(LogConfig.defaults());
+            var session = follower.accept(progress(0, 0));
+            follower.disk.silence(folder.resolve("a/orders-0"));
+            follower.sendRecord(session, 0, 0);
+            follower.disk.awaitAsked();
+            var held = new AtomicInteger(1);
+            follower.send(new LeaderMessage.Moved(session, progress(1, 0)), held::decrementAndGet);
+            follower.sendRecord(session, 1, 1);
+            for (var highWatermark = 1; highWatermark <= 10_000; highWatermark++) {
+                held.incrementAndGet();
+                follower.send(new LeaderMessage.Moved(session, progress(highWatermark, 0)), held::decrementAndGet);
+            }
+            assertEquals(2, held.get(), "watermarks that wait, before and after the second batch");
+            follower.disk.answer();
+            await(() -> held.get() == 0);
+            assertEquals(2, ((PartitionView.Following) follower.view()).highWatermark().value());
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.weirlog.replication;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.log.CleanerConfig;
+import io.weirlog.log.LogConfig;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.core.FollowerMessage;
+import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.link.FromLeader;
+import io.weirlog.replication.link.Outbound;
+import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.link.ToLeader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A broker that follows `orders-0` on a real disk. The test speaks for the leader.
+final class LoneFollower implements DiskRoom, AutoCloseable {
+    private static final BrokerId LEADER = new BrokerId(2);
+    private static final int EPOCH = 3;
+
+    final FailingStorage disk = new FailingStorage();
+    final SteppedClock clock = new SteppedClock();
+    final Partitions partitions;
+    volatile boolean full;
+
+    private final LinkedBlockingQueue<FollowerMessage> said = new LinkedBlockingQueue<>();
+    private volatile ReplicaTransport.@Nullable Listener stream;
+
+    LoneFollower(Path folder) throws IOException {
+        // With a second directory each shard has a thread of its own.
+        var config = new PartitionsConfig(
+                List.of(DataDirectory.of(folder.resolve("a")), DataDirectory.of(folder.resolve("b"))),
+                1,
+                1024,
+                new SyncConfig(1, true),
+                1,
+                Duration.ofMillis(20),
+                Duration.ofMinutes(1),
+                Duration.ofMinutes(1),
+                Duration.ofSeconds(1),
+                new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)));
+        partitions = new Partitions(
+                LonePartition.SELF,
+                disk.storage(),
+                config.withRoom(this),
+                clock,
+                (_, listener) -> connect(listener),
+                IsrController.NONE);
+    }
+
+    private Outbound<ToLeader> connect(ReplicaTransport.Listener listener) {
+        stream = listener;
+        return new Outbound<>() {
+            @Override
+            public void send(List<ToLeader> messages) {
+                for (var message : messages) {
+                    if (message instanceof ToLeader.Say say) {
+                        said.add(say.message());
+                    }
+                }
+            }
+
+            @Override
+            public void close(String why) {
+                // The follower opens another stream if it needs one.
+            }
+        };
+    }
+
+    @Override
+    public boolean mayFollow(Path directory) {
+        return !full;
+    }
+
+    @Override
+    public boolean mayResume(Path directory) {
+        return !full;
+    }
+
+    void assign(LogConfig config) throws InterruptedException {
+        var replicas = List.of(LEADER, LonePartition.SELF);
+        partitions.assign(LonePartition.assignment(LonePartition.ID, replicas, Optional.of(LEADER), EPOCH, config));
+        assertTrue(partitions.awaitOpen(List.of(LonePartition.ID), 20_000));
+    }
+
+    PartitionView view() {
+        return partitions.view(LonePartition.ID).orElseThrow();
+    }
+
+    /// Skips messages of other kinds.
+    <M extends FollowerMessage> M next(Class<M> kind) throws InterruptedException {
+        while (true) {
+            var message = said.poll(10, TimeUnit.SECONDS);
+            if (kind.isInstance(Objects.requireNonNull(message, "the follower sends no " + kind.getSimpleName()))) {
+                return kind.cast(message);
+            }
+        }
+    }
+
+    static LeaderMessage.Progress progress(long highWatermark, long logStart) {
+        return new LeaderMessage.Progress(new Offset(highWatermark), new Offset(logStart));
+    }
+
+    /// Accepts the next opening.
+    StreamSession accept(LeaderMessage.Progress progress) throws InterruptedException {
+        var session = next(FollowerMessage.Open.class).session();
+        send(new LeaderMessage.Accepted(session, progress, Offset.ZERO), () -> {});
+        return session;
+    }
+
+    /// Sends one record of 500 bytes. All records have the same key.
+    void sendRecord(StreamSession session, long offset, long highWatermark) {
+        var builder = new RecordBatchBuilder(Compression.NONE, 1024);
+        builder.append(System.currentTimeMillis(), new byte[] {1}, new byte[500], List.of());
+        var batch = builder.build();
+        batch.putLong(BatchFormat.BASE_OFFSET_AT, offset);
+        batch.putInt(BatchFormat.LEADER_EPOCH_AT, EPOCH);
+        send(new LeaderMessage.Batches(session, batch, progress(highWatermark, 0)), () -> {});
+    }
+
+    /// @param released runs once the broker no longer holds the message
+    void send(LeaderMessage message, Runnable released) {
+        Objects.requireNonNull(stream).received(new FromLeader(LonePartition.ID, message, 0, released));
+    }
+
+    @Override
+    public void close() {
+        disk.answer();
+        partitions.close();
+    }
+}
