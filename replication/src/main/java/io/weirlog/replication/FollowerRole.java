@@ -18,9 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Another broker leads the partition and this one keeps a copy.
+///
+/// A role that begins while the replica is out of service for lack of room takes no batches. It only deletes what the
+/// leader has deleted, which may be the way to get room.
 final class FollowerRole implements PartitionRole, LeaderLink.User {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRole.class);
     private static final long RETRY_MILLIS = 200;
+    /// How often a replica without room asks for its leader's log start. Each time the leader begins to send batches.
+    static final long WITHOUT_ROOM_RETRY_MILLIS = 5_000;
+
     private static final String DISK_NEARLY_FULL =
             "its disk has less left than followers may take: it follows again " + PartitionView.Failed.UNTIL_ROOM;
 
@@ -31,6 +37,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     private final PartitionLog log;
     private final LeaderLink link;
     private final FollowerPartition follower;
+    private final boolean hasRoom;
     private final NewestMoved moved = new NewestMoved();
 
     /// @param assignment with a leader
@@ -47,26 +54,30 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
         this.published = published;
         this.assignment = assignment;
         this.log = openLog;
+        this.hasRoom = !published.isFailed();
         this.link = services.links().to(assignment.leader().orElseThrow());
         this.follower = new FollowerPartition(
-                terms(assignment, services.self()),
+                terms(assignment, services.self(), hasRoom ? RETRY_MILLIS : WITHOUT_ROOM_RETRY_MILLIS),
                 LogOutline.of(openLog),
                 published.highWatermark(),
                 lastSession,
                 services.nowMillis());
     }
 
-    private static FollowerPartition.Terms terms(PartitionAssignment assignment, BrokerId self) {
+    private static FollowerPartition.Terms terms(PartitionAssignment assignment, BrokerId self, long retryMillis) {
         var ownEpoch = assignment
                 .metadata()
                 .epochOf(self)
                 .orElseThrow(() -> new IllegalStateException("this broker is not registered"));
         return new FollowerPartition.Terms(
-                assignment.leaderEpoch(), ownEpoch, assignment.logConfig().durability(), RETRY_MILLIS);
+                assignment.leaderEpoch(), ownEpoch, assignment.logConfig().durability(), retryMillis);
     }
 
     void start() {
         changed(assignment);
+        if (!hasRoom) {
+            step(new FollowerEvent.OutOfRoom());
+        }
         try {
             // What may not have been noted when the log was cut.
             noteCut();
@@ -159,7 +170,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     private void run(FollowerEffect effect) throws IOException {
         switch (effect) {
             case FollowerEffect.Send(var message) -> {
-                if (message instanceof FollowerMessage.Close) {
+                if (hasRoom && message instanceof FollowerMessage.Close) {
                     services.stats().refuse(BadInput.BATCHES);
                 }
                 link.say(assignment.id(), message);

@@ -39,6 +39,7 @@ final class HostedLog implements CleanableLog {
         return switch (host.view()) {
             case PartitionView.Leading leading -> Optional.of(leading.highWatermark());
             case PartitionView.Following following -> Optional.of(following.highWatermark());
+            case PartitionView.Failed _ when host.outages().mayFreeRoom(log) -> Optional.of(host.highWatermark());
             case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
         };
     }

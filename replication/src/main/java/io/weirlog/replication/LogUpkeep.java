@@ -23,22 +23,33 @@ final class LogUpkeep {
     private final PublishedView published;
     /// Whether the last pass failed, and was logged.
     private boolean retentionFails;
+    private final Outages outages;
 
-    LogUpkeep(KeeperHost host, ReplicationClock clock, ReplicaLog log, RoleKeeper roles, PublishedView published) {
+    LogUpkeep(
+            KeeperHost host,
+            ReplicationClock clock,
+            ReplicaLog log,
+            RoleKeeper roles,
+            PublishedView published,
+            Outages outages) {
         this.host = host;
         this.clock = clock;
         this.log = log;
         this.roles = roles;
         this.published = published;
+        this.outages = outages;
     }
 
     /// Deletes what is older or more than the topic keeps.
     void applyRetention() {
         var current = log.current();
-        if (current.isEmpty() || roles.isPromoting() || !roles.hasRole()) {
+        if (current.isEmpty() || roles.isPromoting()) {
             return;
         }
         var openLog = current.get();
+        if (published.isFailed() ? !outages.mayFreeRoom(openLog) : !roles.hasRole()) {
+            return;
+        }
         try {
             openLog.forgetIdleProducers(clock.wallMillis());
             var outcome = openLog.applyRetention(clock.wallMillis(), published.highWatermark());

@@ -1,6 +1,7 @@
 package io.weirlog.replication;
 
 import io.weirlog.log.DamagedLogException;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.DiskFull;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,9 +22,10 @@ import org.slf4j.LoggerFactory;
 /// its log is missing or short (L3)    Shortfall allows it: the log is opened as it is
 /// ```
 ///
-/// However it went out of service, it asks to be left out of the in-sync set (see [Departure]).
+/// However it went out of service, it asks to be left out of the in-sync set (see [Departure]). While it
+/// waits for room, retention, compaction and the leader's deletions continue, unless a write of its log has failed.
 ///
-/// For the owner thread.
+/// For the owner thread, but for [#mayFreeRoom].
 final class Outages {
     private static final Logger LOG = LoggerFactory.getLogger(Outages.class);
     /// How long a damaged replica delays the start of its broker, if the controller does not let it leave.
@@ -37,7 +39,9 @@ final class Outages {
     private final Departure departure;
     private @Nullable Repair repair;
     /// It is out of service until its disk has room again.
-    private boolean awaitsRoom;
+    private volatile boolean awaitsRoom;
+    /// When it stopped for lack of room, or last began to follow without room.
+    private long followedMillis;
 
     /// Brings a damaged replica back into service.
     ///
@@ -96,6 +100,7 @@ final class Outages {
     void outOfRoom(String message) {
         LOG.warn("{} is out of service: {}", host.name(), message);
         awaitsRoom = true;
+        followedMillis = services.nowMillis();
         host.stop(message);
     }
 
@@ -110,7 +115,9 @@ final class Outages {
         }
         var failed = openLog.get();
         if (DiskFull.isCauseOf(failure) && !failed.hasSyncFailed()) {
-            if (!hasStopped) {
+            if (hasStopped) {
+                stopFollowing();
+            } else {
                 LOG.warn("{}: {}", host.name(), failure.getMessage());
                 outOfRoom("its disk is full: it goes on " + PartitionView.Failed.UNTIL_ROOM);
             }
@@ -143,6 +150,26 @@ final class Outages {
             host.signalIfSettled();
         }
         resumeIfThereIsRoom();
+        followWithoutRoom();
+    }
+
+    /// Whether the replica waits for room with a log from which records can be deleted. For any thread.
+    boolean mayFreeRoom(PartitionLog openLog) {
+        return awaitsRoom && published.isFailed() && !openLog.isPoisoned();
+    }
+
+    /// The leader's log start comes only over the stream.
+    private void followWithoutRoom() {
+        var nowMillis = services.nowMillis();
+        if (awaitsRoom && !roles.hasRole() && nowMillis - followedMillis >= FollowerRole.WITHOUT_ROOM_RETRY_MILLIS) {
+            followedMillis = nowMillis;
+            log.current().filter(this::mayFreeRoom).ifPresent(roles::follow);
+        }
+    }
+
+    /// Ends the role of a replica that waits for room, if it has one.
+    void stopFollowing() {
+        roles.end(AppendResult.UnknownCause.STORAGE_FAILED, "its disk is full");
     }
 
     /// To be called whenever the partition has stopped or the metadata say something new of it.
@@ -183,6 +210,7 @@ final class Outages {
         }
         LOG.info("{} goes on: there is room on its disk", host.name());
         awaitsRoom = false;
+        stopFollowing();
         if (openLog.isPoisoned()) {
             var _ = log.letGo();
             published.publish(new PartitionView.Opening());

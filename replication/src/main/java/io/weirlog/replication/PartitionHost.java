@@ -68,7 +68,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
         this.roles = new RoleKeeper(this, services, log, published, lastSession);
         this.outages = new Outages(this, services, log, roles, published);
         this.turn = new AppendTurn(this, roles, published);
-        this.upkeep = new LogUpkeep(this, services.clock(), log, roles, published);
+        this.upkeep = new LogUpkeep(this, services.clock(), log, roles, published, outages);
     }
 
     @Override
@@ -97,6 +97,11 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     PartitionView view() {
         return published.current();
+    }
+
+    /// The last one known, also while the view shows none.
+    Offset highWatermark() {
+        return published.highWatermark();
     }
 
     boolean isInSync() {
@@ -208,6 +213,9 @@ final class PartitionHost implements Shard.Member, KeeperHost {
             published.wakeAll(); // Whoever reads here has to go to the leader.
         }
         log.reconfigure(changed.logConfig());
+        if (published.isFailed() && !changed.leaderEpoch().equals(known.leaderEpoch())) {
+            outages.stopFollowing();
+        }
         outages.leaveIfFailed();
         if (!roles.isPromoting() && !published.isFailed() && !published.isClosed()) {
             log.current().ifPresent(openLog -> roles.changed(known, changed, openLog));

@@ -17,8 +17,8 @@ final class PublishedView {
     private final WatermarkWatchers stableWatchers = new WatermarkWatchers();
     private volatile PartitionView view = new PartitionView.Opening();
     private volatile Map<BrokerId, ReplicaLag> lags = Map.of();
-    /// Of the owner. It outlives roles, and views that do not show it.
-    private Offset highWatermark = Offset.ZERO;
+    /// Written by the owner. It outlives roles, and views that do not show it.
+    private volatile Offset highWatermark = Offset.ZERO;
 
     PublishedView(String name) {
         this.name = name;

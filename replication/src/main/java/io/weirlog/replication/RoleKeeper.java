@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// open      this broker leads           none until the epoch is begun durably (R4), then LeaderRole
 /// open      another broker leads        FollowerRole
 /// open      nobody leads                none
+/// no room   another broker leads        FollowerRole that only deletes; Outages begins and ends it
 /// any       of the same leader epoch    the same as before, which is told of it
 /// ```
 ///
@@ -106,7 +107,13 @@ final class RoleKeeper implements RoleHost {
         }
         published.publish(new PartitionView.Following(
                 assignment.leader(), assignment.leaderEpoch(), published.highWatermark(), openLog));
-        if (assignment.leader().isPresent()) {
+        follow(openLog);
+    }
+
+    /// Begins to follow, if another broker leads. The view stays as it is.
+    void follow(PartitionLog openLog) {
+        var assignment = host.assignment();
+        if (assignment.leader().isPresent() && !assignment.isLedBy(services.self())) {
             var follower = new FollowerRole(this, services, published, assignment, openLog, former.lastSession());
             role = follower;
             follower.start();
@@ -238,11 +245,11 @@ final class RoleKeeper implements RoleHost {
     @Override
     public void limitReached(SystemLimitException limit) {
         var openLog = log.current();
+        end(AppendResult.UnknownCause.STORAGE_FAILED, "too many files are open");
         if (openLog.isEmpty() || published.isFailed()) {
             return;
         }
         LOG.warn("{} tries again: {}", host.name(), limit.getMessage());
-        end(AppendResult.UnknownCause.STORAGE_FAILED, "too many files are open");
         roleIsMissing = true;
         published.publish(new PartitionView.Following(
                 Optional.empty(), host.assignment().leaderEpoch(), published.highWatermark(), openLog.get()));

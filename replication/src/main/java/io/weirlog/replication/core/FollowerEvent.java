@@ -15,6 +15,9 @@ public sealed interface FollowerEvent {
     /// @param compacted whether the topic is
     record Assigned(boolean complete, boolean compacted) implements FollowerEvent {}
 
+    /// The disk has no room for batches, as long as this follower lasts. It only asks where the leader's log starts.
+    record OutOfRoom() implements FollowerEvent {}
+
     /// The log was cut or started over, as asked.
     record LogCut() implements FollowerEvent {}
 

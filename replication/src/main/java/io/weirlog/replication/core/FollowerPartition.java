@@ -17,6 +17,7 @@ import java.util.List;
 /// state         event                            effects                                     next
 /// Disconnected  Connected                        Send: Open                                  Opening
 /// Opening       Received: Accepted               NoteDroppedDeletes, watermark, Ack, SyncLog Following
+///               the same, after OutOfRoom        watermark, DeleteRecordsBefore, Send: Close Waiting
 ///               Received: Diverged               CutLog                                      Cutting
 ///               Received: StartOver              StartLogAt                                  Cutting
 ///               either, against CommittedRecords ReportLeaderLacks                           Disconnected
@@ -63,6 +64,7 @@ public class FollowerPartition {
     private final LogOutline log;
     private final CommittedRecords committed;
     private State state = State.DISCONNECTED;
+    private boolean hasRoom = true;
     private StreamSession session;
     private Offset highWatermark;
     private LeaderMessage.Progress leader;
@@ -127,6 +129,7 @@ public class FollowerPartition {
             case FollowerEvent.Received(var message) when owns(message) -> onMessage(message, effects);
             case FollowerEvent.Received stale -> {}
             case FollowerEvent.Assigned assigned -> committed.assigned(assigned);
+            case FollowerEvent.OutOfRoom() -> hasRoom = false;
             case FollowerEvent.LogCut() -> onCut(effects);
             case FollowerEvent.Appended() -> onAppended(effects);
             case FollowerEvent.BatchesRejected() -> giveUp(effects);
@@ -164,6 +167,8 @@ public class FollowerPartition {
             case LeaderMessage.Accepted accepted -> giveUp(effects);
             case LeaderMessage.Diverged diverged -> giveUp(effects);
             case LeaderMessage.StartOver startOver -> giveUp(effects);
+            // The leader sends batches until it has the `Close`.
+            case LeaderMessage.Batches inFlight when !hasRoom -> {}
             case LeaderMessage.Batches batches -> giveUp(effects);
             case LeaderMessage.Moved moved -> {}
             case LeaderMessage.Probe probe -> {}
@@ -186,6 +191,12 @@ public class FollowerPartition {
     private void onAccepted(LeaderMessage.Accepted accepted, List<FollowerEffect> effects) {
         state = State.FOLLOWING;
         leader = accepted.progress();
+        if (!hasRoom) {
+            // No acknowledgement: the leader would take this replica into the in-sync set.
+            adopt(effects);
+            giveUp(effects);
+            return;
+        }
         if (accepted.droppedDeletesEnd().isAfter(log.end())) {
             effects.add(new FollowerEffect.NoteDroppedDeletes(accepted.droppedDeletesEnd()));
         }
