@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// All partitions that this broker hosts: the way in for appends, reads and metadata.
 public final class Partitions implements AutoCloseable {
     /// What one partition sends to a follower in one message, unless a single batch is larger.
-    public static final int STREAM_SHARE_BYTES = 256 << 10;
+    private static final int STREAM_SHARE_BYTES = 256 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
 

@@ -15,6 +15,9 @@ public final class ConfigKeys {
     private static final int MIB = 1024 * 1024;
     private static final long GIB = 1024L * MIB;
 
+    /// The upper limit of `max.request.bytes`, and so of any batch that any node has ever stored.
+    public static final int BATCH_BYTES_MAX = 256 * MIB;
+
     public static final ConfigKey<Integer> NODE_ID = key(
             "node.id",
             ConfigTypes.integer(0, Integer.MAX_VALUE),
@@ -279,7 +282,7 @@ public final class ConfigKeys {
             "The threads that own partitions; by default one for each processor.");
     public static final ConfigKey<Integer> MAX_REQUEST_BYTES = key(
             "max.request.bytes",
-            ConfigTypes.bytesInt(64 * 1024, 256 * MIB),
+            ConfigTypes.bytesInt(64 * 1024, BATCH_BYTES_MAX),
             "8MiB",
             "The size of the largest request, and so of the largest record batch.");
     public static final ConfigKey<Long> REQUEST_MEMORY_BYTES = key(

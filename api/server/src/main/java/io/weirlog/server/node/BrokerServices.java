@@ -149,7 +149,7 @@ final class BrokerServices implements AutoCloseable {
                 identity,
                 metadata.tls(),
                 metadata::internalAddress,
-                NodeBroker.messageBytesMax(config.limits()),
+                NodeBroker.answerBytesMax(config.limits()),
                 config.limits().relayMaxInFlight(),
                 registry));
         var openings = new TopicOpenings(identity, metadata.feed(), broker, metadata.connections(), executor);

@@ -52,8 +52,7 @@ final class BrokerStorage implements AutoCloseable {
                     id -> metadata.feed().image().broker(id),
                     broker -> Optional.ofNullable(broker.endpoints().get(Broker.INTERNAL_LISTENER)),
                     streamThreads,
-                    Math.max(config.limits().maxRequestBytes(), Partitions.STREAM_SHARE_BYTES)
-                            + NodeBroker.ENVELOPE_BYTES,
+                    NodeBroker.STORED_MESSAGE_BYTES_MAX,
                     buffers));
             partitions = parts.opened(new Partitions(
                     config.nodeId(),

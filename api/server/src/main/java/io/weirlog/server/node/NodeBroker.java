@@ -10,6 +10,7 @@ import io.weirlog.replication.Partitions;
 import io.weirlog.server.Broker;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.TopicSettings;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.http.NodeMeters;
 import io.weirlog.server.http.Readiness;
@@ -46,7 +47,10 @@ final class NodeBroker implements AutoCloseable {
     private static final Duration UNFENCED_WAIT_MAX = Duration.ofSeconds(5);
     private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
     /// Room in a message between brokers for everything that is not the batch.
-    static final int ENVELOPE_BYTES = 64 * 1024;
+    private static final int ENVELOPE_BYTES = 64 * 1024;
+    /// The largest message with one stored batch. It does not depend on this node's `max.request.bytes`: the batch may
+    /// have come through another node, or before the key was lowered.
+    static final int STORED_MESSAGE_BYTES_MAX = ConfigKeys.BATCH_BYTES_MAX + ENVELOPE_BYTES;
 
     private final NodeConfig config;
     private final NodeIdentity identity;
@@ -114,7 +118,12 @@ final class NodeBroker implements AutoCloseable {
         }
     }
 
-    /// The largest message of records: from a client, from one broker to another, or to be answered with.
+    /// The largest answer to a forwarded request: the records asked for, and one stored batch beyond them.
+    static int answerBytesMax(NodeConfig.Limits limits) {
+        return Math.max(limits.maxRequestBytes(), limits.maxFetchBytes()) + STORED_MESSAGE_BYTES_MAX;
+    }
+
+    /// The largest message of records that another node may send in a request.
     static int messageBytesMax(NodeConfig.Limits limits) {
         return Math.max(limits.maxRequestBytes(), limits.maxFetchBytes()) + limits.maxRequestBytes() + ENVELOPE_BYTES;
     }
