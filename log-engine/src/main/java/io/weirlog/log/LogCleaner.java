@@ -240,7 +240,8 @@ public final class LogCleaner implements AutoCloseable {
     private boolean isDeferred(Entry entry) {
         var busyAtNanos = entry.busyAtNanos;
         return busyAtNanos.isPresent()
-                && nanoTime.getAsLong() - busyAtNanos.getAsLong() < config.backoff().toNanos();
+                && nanoTime.getAsLong() - busyAtNanos.getAsLong()
+                        < config.backoff().toNanos();
     }
 
     private List<Entry> idle() {

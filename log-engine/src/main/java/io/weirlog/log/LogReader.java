@@ -260,7 +260,8 @@ final class LogReader {
     private Optional<TimestampAndOffset> findInBatch(HeaderCursor headers, long timestampMillis, long logStartOffset)
             throws IOException {
         try {
-            var records = RecordReader.open(headers.readBatch(), context.config().decompressedBytesMax());
+            var records =
+                    RecordReader.open(headers.readBatch(), context.config().decompressedBytesMax());
             while (records.next()) {
                 if (records.timestampMillis() >= timestampMillis && records.offset() >= logStartOffset) {
                     return Optional.of(new TimestampAndOffset(records.timestampMillis(), new Offset(records.offset())));

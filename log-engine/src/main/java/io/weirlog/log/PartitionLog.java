@@ -346,7 +346,8 @@ public final class PartitionLog implements AutoCloseable {
     ///
     /// @param upTo nothing from here on is read; a boundary between batches, such as the high watermark. At or
     ///     beyond it the slice is empty
-    /// @throws CorruptLogException if there is no batch where one must be. CRCs are left to whoever decodes the slice
+    /// @throws CorruptLogException if there is no batch where one must be. CRCs are left to whoever decodes the
+    /// slice
     public ReadResult read(Offset from, int maxBytes, Offset upTo) throws IOException {
         state.checkOpen();
         return reader.read(from, maxBytes, upTo);

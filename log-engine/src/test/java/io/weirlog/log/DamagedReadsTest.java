@@ -37,7 +37,7 @@ class DamagedReadsTest {
         for (var i = 0; i < BATCHES; i++) {
             var batch = new RecordBatchBuilder(Compression.NONE, BATCH_BYTES);
             for (var j = 0; j < RECORDS; j++) {
-                batch.append(TestLogs.NOW + RECORDS * i + j, new byte[1], new byte[25 + j], List.of());
+                batch.append(TestLogs.NOW + (long) RECORDS * i + j, new byte[1], new byte[25 + j], List.of());
             }
             log.append(List.of(batch.build()), TestLogs.EPOCH, 0);
         }
@@ -136,7 +136,8 @@ class DamagedReadsTest {
         try (var log = CrashRun.open(disk, CONFIG)) {
             assertThrows(CorruptLogException.class, () -> TestLogs.readAll(log));
             assertEquals(
-                    10, TestLogs.readAll(log, Offset.ZERO, 1 << 20, new Offset(10)).size());
+                    10,
+                    TestLogs.readAll(log, Offset.ZERO, 1 << 20, new Offset(10)).size());
         }
     }
 

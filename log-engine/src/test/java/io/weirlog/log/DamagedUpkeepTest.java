@@ -119,7 +119,8 @@ class DamagedUpkeepTest {
         }
         try (var log = CrashRun.open(disk, CONFIG)) {
             assertEquals(
-                    3, TestLogs.readAll(log, new Offset(2), 1, log.logEndOffset()).size());
+                    3,
+                    TestLogs.readAll(log, new Offset(2), 1, log.logEndOffset()).size());
         }
     }
 }

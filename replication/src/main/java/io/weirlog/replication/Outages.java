@@ -73,8 +73,8 @@ final class Outages {
     }
 
     /// Whether a damaged replica is about to leave the complete ones. A starting broker waits for that before it asks
-    /// to be put into service. Otherwise it could be elected first and become the last complete replica, which cannot
-    /// leave.
+    /// to be put into service. Otherwise it could be elected first and become the last complete replica, which
+    /// cannot leave.
     boolean isLeaving() {
         var pending = repair;
         var assignment = host.assignment();

@@ -208,8 +208,8 @@ public final class Partitions implements AutoCloseable {
     }
 
     /// Puts aside the directories of partitions that are not in `expected` (by display name), for an operator to
-    /// look at. Expected ones that are not there count as lost ([Shortfall]). For the time before the first partition
-    /// is assigned.
+    /// look at. Expected ones that are not there count as lost ([Shortfall]). For the time before the first
+    /// partition is assigned.
     public void quarantineUnexpected(Set<String> expected) {
         directories.expect(expected);
         disposal.quarantineUnexpected(expected);

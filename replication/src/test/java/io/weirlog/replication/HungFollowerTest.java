@@ -34,7 +34,9 @@ class HungFollowerTest {
             assertEquals(2, held.get(), "watermarks that wait, before and after the second batch");
             follower.disk.answer();
             await(() -> held.get() == 0);
-            assertEquals(2, ((PartitionView.Following) follower.view()).highWatermark().value());
+            assertEquals(
+                    2,
+                    ((PartitionView.Following) follower.view()).highWatermark().value());
         }
     }
 }

@@ -31,9 +31,8 @@ import org.slf4j.LoggerFactory;
 class LostLogTest extends ThreeBrokers {
     private static final String LOG = "orders-0";
 
-    @Override
-    Duration lagMax() {
-        return Duration.ofMinutes(1);
+    LostLogTest() {
+        lagMax = Duration.ofMinutes(1);
     }
 
     /// Keeps a copy of the first broker's data directory as it was with four records.
@@ -201,6 +200,7 @@ class LostLogTest extends ThreeBrokers {
     }
 
     @Test
+    @SuppressWarnings("try") // The log is closed before its folder is deleted, and opened again.
     void anOnlyReplicaContinuesWithoutItsRecords() throws Exception {
         try (var lone = new LonePartition(folder)) {
             lone.host(LogConfig.defaults());

@@ -19,9 +19,8 @@ class StalledLeaderTest extends ThreeBrokers {
         return broker.equals(ONE) ? leaderClock : ReplicationClock.SYSTEM;
     }
 
-    @Override
-    Duration lagMax() {
-        return Duration.ofSeconds(10);
+    StalledLeaderTest() {
+        lagMax = Duration.ofSeconds(10);
     }
 
     @Test
@@ -36,7 +35,7 @@ class StalledLeaderTest extends ThreeBrokers {
         reachable.remove(ONE);
         transport(TWO).cut(ONE);
         transport(THREE).cut(ONE);
-        leaderClock.step(lagMax().plusSeconds(1));
+        leaderClock.step(lagMax.plusSeconds(1));
         disk.answer();
         await(() ->
                 broker(ONE).status(ID).orElseThrow().lags().values().stream().anyMatch(lag -> lag.records() > 0));

@@ -110,11 +110,6 @@ abstract class ThreeBrokers {
         return ReplicationClock.SYSTEM;
     }
 
-    /// `replica.lag.time.max.ms`
-    Duration lagMax() {
-        return Duration.ofMillis(600);
-    }
-
     private final class Room implements DiskRoom {
         private final BrokerId broker;
 

@@ -83,7 +83,8 @@ final class RecordBatches {
                     try (slice) {
                         var bytes = ByteBuffer.allocate(slice.length());
                         slice.copyTo(bytes);
-                        var batches = new CheckedBatches(bytes.flip(), from.value(), slice.nextOffset().value());
+                        var batches = new CheckedBatches(
+                                bytes.flip(), from.value(), slice.nextOffset().value());
                         readBatches(batches, decompressedBytesMax, replay);
                         from = slice.nextOffset();
                     }
