@@ -37,6 +37,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     private final RoleKeeper roles;
     private final Outages outages;
     private final LogUpkeep upkeep;
+    private final Repairs repairs = new Repairs(this);
     private final AppendTurn turn;
     private final Settlement settlement = new Settlement();
 
@@ -87,6 +88,10 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     Outages outages() {
         return outages;
+    }
+
+    Repairs repairs() {
+        return repairs;
     }
 
     LogUpkeep upkeep() {

@@ -6,6 +6,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerStats;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.log.TransactionMarker;
@@ -323,6 +324,13 @@ public final class Partitions implements AutoCloseable {
     /// has followed the metadata.
     public boolean isUnderMinInSync(TopicPartition id) {
         return hosted.find(id).map(host -> host.status().underMinInSync()).orElse(false);
+    }
+
+    /// Reports that this broker's replica may be damaged within a range of offsets, in its batches or its indexes.
+    /// The replica verifies the segments of that range, so a wrong or repeated report is harmless. For any thread;
+    /// returns at once.
+    public void damaged(TopicPartition id, OffsetRange range) {
+        hosted.find(id).ifPresent(host -> host.repairs().reported(range));
     }
 
     /// Appends one batch. The result comes through the command's completion, possibly before this returns.
