@@ -151,6 +151,7 @@ class ClusterTest {
                     twin.network(),
                     config.cluster(),
                     config.limits(),
+                    config.coordination(),
                     config.shutdownGrace(),
                     twin.logs(),
                     config.loggingFormat(),

@@ -296,6 +296,12 @@ public final class ConfigKeys {
             "75",
             "The percentage of request.memory.bytes that appends from one address may hold, but always enough for"
                     + " one request. Further appends get OVERLOADED. 100: all of it.");
+    public static final ConfigKey<Long> COORDINATOR_MEMORY_BYTES = key(
+            "coordinator.memory.bytes",
+            ConfigTypes.bytesLong(MIB, 1024 * GIB),
+            Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 4 / MIB * MIB)),
+            "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
+                    + " of the heap. Each user gets a share of it.");
     public static final ConfigKey<Integer> MAX_FETCH_BYTES = key(
             "max.fetch.bytes",
             ConfigTypes.bytesInt(64 * 1024, 256 * MIB),
@@ -452,6 +458,7 @@ public final class ConfigKeys {
             MAX_REQUEST_BYTES,
             REQUEST_MEMORY_BYTES,
             REQUEST_MEMORY_PERCENT_PER_ADDRESS,
+            COORDINATOR_MEMORY_BYTES,
             MAX_FETCH_BYTES,
             PRODUCE_MAX_IN_FLIGHT_APPENDS,
             RELAY_MAX_IN_FLIGHT,

@@ -37,6 +37,7 @@ public record NodeConfig(
         Network network,
         Cluster cluster,
         Limits limits,
+        Coordination coordination,
         Duration shutdownGrace,
         Logs logs,
         LoggingFormat loggingFormat,
@@ -308,6 +309,16 @@ public record NodeConfig(
         }
     }
 
+    /// Bounds on the state of coordinators.
+    ///
+    /// @param memoryBytes the heap for groups and transactions together
+    public record Coordination(long memoryBytes) {
+        /// The heap for groups, and again for transactions.
+        public long memoryBytesPerKind() {
+            return memoryBytes / 2;
+        }
+    }
+
     /// Bounds on what clients take, all together or those at one address.
     ///
     /// @param connectionsMax open at the port for clients
@@ -463,6 +474,7 @@ public record NodeConfig(
                     network,
                     cluster,
                     of.limits,
+                    of.coordination,
                     of.shutdownGrace,
                     logs,
                     of.loggingFormat,

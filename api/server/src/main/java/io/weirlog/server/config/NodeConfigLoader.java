@@ -298,6 +298,7 @@ public final class NodeConfigLoader {
                 network,
                 cluster(settings),
                 limits,
+                coordination(settings),
                 value(settings, ConfigKeys.SHUTDOWN_GRACE),
                 logs(settings),
                 value(settings, ConfigKeys.LOGGING_FORMAT),
@@ -306,6 +307,10 @@ public final class NodeConfigLoader {
                         optionalInt(settings, ConfigKeys.DEFAULT_REPLICATION_FACTOR),
                         topicDefaults(settings)),
                 ordered(settings));
+    }
+
+    private static NodeConfig.Coordination coordination(Map<String, Setting> settings) {
+        return new NodeConfig.Coordination(value(settings, ConfigKeys.COORDINATOR_MEMORY_BYTES));
     }
 
     private static Optional<NodeConfig.KafkaPort> kafka(Map<String, Setting> settings) {

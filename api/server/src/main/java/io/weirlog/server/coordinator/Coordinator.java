@@ -44,6 +44,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     private final Runnable onEnd;
     private final Executor sequential;
     private final CoordinatorMachine<Q, R> machine;
+    private final CoordinatorMemory.Lease memory;
     private final TickTimer ticks = new TickTimer(this::after, this::tick);
     /// Once the machine is loaded.
     private volatile @Nullable Active<R> active;
@@ -66,6 +67,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             Leadership leadership,
             CoordinatorKind<Q, R> kind,
             Coordinators.Surroundings surroundings,
+            CoordinatorMemory.Lease memory,
             Supplier<MetadataImage> metadata,
             long unreadySinceNanos,
             Runnable onEnd) {
@@ -76,7 +78,8 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         this.onEnd = onEnd;
         this.unready = new Unready(unreadySinceNanos, "this broker has not begun to lead the partition yet");
         this.sequential = MoreExecutors.newSequentialExecutor(surroundings.executor());
-        this.machine = kind.newMachine();
+        this.machine = kind.newMachine(memory);
+        this.memory = memory;
     }
 
     Leadership leadership() {
@@ -306,6 +309,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         unready = new Unready(since, "it begins anew, since the last time " + why);
         LOG.info("the coordinator of {} in epoch {} ends: {}", leadership.partition(), leadership.epoch(), why);
         ticks.cancel();
+        memory.close();
         var current = active;
         if (current != null) {
             current.answers().giveUp();

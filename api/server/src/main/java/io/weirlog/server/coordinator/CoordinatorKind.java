@@ -18,7 +18,12 @@ public interface CoordinatorKind<Q, R> {
     Subject subject();
 
     /// One without any record.
-    CoordinatorMachine<Q, R> newMachine();
+    CoordinatorMachine<Q, R> newMachine(MemoryBudget memory);
+
+    /// The heap for all machines of this kind, if the broker leads all partitions.
+    default long memoryBytes() {
+        return Long.MAX_VALUE;
+    }
 
     /// Refuses what is asked of a coordinator that does not answer yet.
     ///

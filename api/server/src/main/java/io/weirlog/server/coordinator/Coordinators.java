@@ -32,6 +32,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     private final BrokerId self;
     private final CoordinatorKind<Q, R> kind;
     private final Surroundings surroundings;
+    private final CoordinatorMemory memory;
     /// Guarded by this object.
     private final Map<TopicPartition, Coordinator<Q, R>> running = new HashMap<>();
     /// Of partitions whose coordinators ended by themselves. Guarded by this object.
@@ -57,6 +58,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         this.self = self;
         this.kind = kind;
         this.surroundings = surroundings;
+        this.memory = new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions());
     }
 
     CoordinatorKind<Q, R> kind() {
@@ -192,7 +194,8 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         var since = current == null || current.unready().isOver()
                 ? now
                 : current.unready().sinceNanos();
-        var coordinator = new Coordinator<>(leadership, kind, surroundings, () -> image, since, () -> ended(partition));
+        var coordinator = new Coordinator<>(
+                leadership, kind, surroundings, memory.open(), () -> image, since, () -> ended(partition));
         running.put(partition, coordinator);
         coordinator.begin();
     }

@@ -4,6 +4,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.CoordinatorKind;
 import io.weirlog.server.coordinator.CoordinatorMachine;
 import io.weirlog.server.coordinator.CoordinatorTopic;
+import io.weirlog.server.coordinator.MemoryBudget;
 import io.weirlog.server.group.core.ClassicRequest;
 import io.weirlog.server.group.core.GroupConfig;
 import io.weirlog.server.group.core.GroupMachine;
@@ -40,7 +41,7 @@ final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
     }
 
     @Override
-    public CoordinatorMachine<GroupRequest, GroupReply> newMachine() {
+    public CoordinatorMachine<GroupRequest, GroupReply> newMachine(MemoryBudget memory) {
         return new GroupMachineAdapter(new GroupMachine(config), () -> topics);
     }
 

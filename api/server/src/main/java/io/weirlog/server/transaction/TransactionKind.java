@@ -4,6 +4,7 @@ import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.CoordinatorKind;
 import io.weirlog.server.coordinator.CoordinatorMachine;
 import io.weirlog.server.coordinator.CoordinatorTopic;
+import io.weirlog.server.coordinator.MemoryBudget;
 import io.weirlog.server.transaction.core.RefusalReason;
 import io.weirlog.server.transaction.core.TransactionConfig;
 import io.weirlog.server.transaction.core.TransactionMachine;
@@ -42,7 +43,7 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
     }
 
     @Override
-    public CoordinatorMachine<TransactionRequest, TransactionReply> newMachine() {
+    public CoordinatorMachine<TransactionRequest, TransactionReply> newMachine(MemoryBudget memory) {
         return new TransactionMachineAdapter(new TransactionMachine(config), producerIds);
     }
 

@@ -24,9 +24,14 @@ final class ConfigurationPage {
 
     /// Defaults that depend on the machine.
     private static final Map<ConfigKey<?>, String> MEASURED = Map.of(
-            ConfigKeys.SHARDS, "processors",
-            ConfigKeys.RECOVERY_THREADS, "processors",
-            ConfigKeys.REQUEST_MEMORY_BYTES, "heap / 8");
+            ConfigKeys.SHARDS,
+            "processors",
+            ConfigKeys.RECOVERY_THREADS,
+            "processors",
+            ConfigKeys.REQUEST_MEMORY_BYTES,
+            "heap / 8",
+            ConfigKeys.COORDINATOR_MEMORY_BYTES,
+            "heap / 4");
 
     private final StringBuilder text = new StringBuilder();
 

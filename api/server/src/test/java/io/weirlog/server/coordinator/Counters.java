@@ -39,7 +39,7 @@ public record Counters(CoordinatorTopic topic) implements CoordinatorKind<Counte
     }
 
     @Override
-    public CoordinatorMachine<Request, Reply> newMachine() {
+    public CoordinatorMachine<Request, Reply> newMachine(MemoryBudget memory) {
         return new Machine();
     }
 
