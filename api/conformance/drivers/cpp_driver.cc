@@ -2,6 +2,7 @@
 #include <google/protobuf/struct.pb.h>
 #include <google/protobuf/util/json_util.h>
 
+#include <future>
 #include <iostream>
 
 #include "small_client.h"
@@ -122,6 +123,18 @@ static void produce(Client& client, Json command, Value& answer) {
     }
 }
 
+static void produce_each(Client& client, Json command) {
+    ProduceOptions options;
+    options.partition = command["partition"].number();
+    std::vector<std::future<Produced>> calls;
+    for (auto& given : command["records"].items()) {
+        calls.push_back(std::async(std::launch::async, [&, topic = command["topic"].text(), one = to_record({&given})] {
+            return client.produce(topic, {one}, options);
+        }));
+    }
+    for (auto& call : calls) call.get();
+}
+
 int main() {
     std::unique_ptr<Client> client;
     std::map<std::string, std::unique_ptr<Consumer>> consumers;
@@ -146,6 +159,8 @@ int main() {
                 client->create_topic(topic, command["partitions"].number());
             } else if (name == "produce") {
                 produce(*client, command, answer);
+            } else if (name == "produce_each") {
+                produce_each(*client, command);
             } else if (name == "fetch") {
                 auto [records, next] = client->fetch(topic, partition, command["offset"].number(),
                                                      command["max_records"].number(), command["wait_ms"].number());

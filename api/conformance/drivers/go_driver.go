@@ -173,6 +173,8 @@ func (d *driver) run(c command, a answer) error {
 		return d.client.CreateTopic(ctx, c.Topic, c.Partitions)
 	case "produce":
 		return d.produce(ctx, c, a)
+	case "produce_each":
+		return d.produceEach(ctx, c)
 	case "fetch":
 		records, next, err := d.client.Fetch(ctx, c.Topic, c.partition(), c.Offset, c.RecordsMax, c.wait())
 		a["records"], a["next_offset"] = readRecords(records), next
@@ -237,6 +239,21 @@ func (d *driver) produce(ctx context.Context, c command, a answer) error {
 	}
 	a["records"], a["repeated"] = places, produced.Repeated
 	return nil
+}
+
+func (d *driver) produceEach(ctx context.Context, c command) (failure error) {
+	results := make(chan error)
+	for _, one := range c.Records {
+		single := c
+		single.Records = []record{one}
+		go func() { results <- d.produce(ctx, single, answer{}) }()
+	}
+	for range c.Records {
+		if err := <-results; err != nil {
+			failure = err
+		}
+	}
+	return failure
 }
 
 func main() {

@@ -35,6 +35,9 @@ const commands = {
   },
   create_topic: ({ topic, partitions }) => client.createTopic(topic, partitions),
   produce: ({ topic, records, ...how }) => client.produce(topic, records.map(toRecord), how),
+  async produce_each({ records, ...how }) {
+    await Promise.all(records.map((record) => this.produce({ ...how, records: [record] })));
+  },
   async fetch(what) {
     const { records, next_offset } = await client.fetch(what);
     return { records: records.map(fromRecord), next_offset };

@@ -9,6 +9,7 @@ never-commit, swallow-errors, sure-outcome, text-only.
 import json
 import sys
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples/python"))
@@ -73,6 +74,10 @@ class Commands:
         places, repeated = self.client.produce(topic, list(map(to_record, records)), **how)
         return {"records": [{"partition": partition, "offset": offset} for partition, offset in places],
                 "repeated": repeated}
+
+    def produce_each(self, topic: str, records: list[dict], **how: int) -> None:
+        with ThreadPoolExecutor(len(records)) as threads:
+            list(threads.map(lambda record: self.produce(topic, [record], **how), records))
 
     def fetch(self, **what):
         records, next_offset = self.client.fetch(**what)

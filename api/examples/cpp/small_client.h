@@ -131,15 +131,15 @@ struct Produced {
 
 using Place = std::pair<int, v1::ConsumedRecord>;  // A record and its partition.
 
-// Asks one broker after another until one answers; goes to leaders if it is told to.
+// Asks one broker after another until one answers; goes to leaders if it is told to. Threads may share it.
 class Client {
   public:
     explicit Client(std::vector<std::string> addresses, bool direct = false)
         : addresses_(addresses.begin(), addresses.end()),
-          routing_(direct ? v1::ROUTING_LEADER_ONLY : v1::ROUTING_ANY),
-          name_(new_name()) {}
+          routing_(direct ? v1::ROUTING_LEADER_ONLY : v1::ROUTING_ANY) {}
 
     std::shared_ptr<grpc::Channel> channel() {
+        std::lock_guard lock(mutex_);
         auto& channel = channels_[addresses_.front()];
         if (!channel) {
             grpc::ChannelArguments arguments;
@@ -152,17 +152,22 @@ class Client {
         return channel;
     }
 
-    grpc::Status authorize(grpc::ClientContext& call) { return logins_[addresses_.front()].authorize(channel(), call); }
+    grpc::Status authorize(grpc::ClientContext& call) {
+        std::lock_guard lock(mutex_);
+        return logins_[addresses_.front()].authorize(channel(), call);
+    }
 
     // The leader that was named, or the next one that is known.
-    void next_broker(const std::string& leader = "") {
-        if (leader.empty()) logins_.erase(addresses_.front());  // The broker may be restarting.
+    void next_broker(const std::string& leader = "", const std::string& tried = "") {
+        std::unique_lock lock(mutex_);
         if (!leader.empty()) {
             addresses_.push_front(leader);
-        } else {
+        } else if (tried.empty() || tried == addresses_.front()) {  // Otherwise another call has moved on already.
+            logins_.erase(addresses_.front());                      // The broker may be restarting.
             addresses_.push_back(addresses_.front());
             addresses_.pop_front();
         }
+        lock.unlock();
         std::this_thread::sleep_for(Millis(20));
     }
 
@@ -172,6 +177,7 @@ class Client {
         context.set_deadline(std::chrono::system_clock::now() + Millis(ATTEMPT_MILLIS));
         if (!authorize(context).ok()) return;  // The next call reports it.
         v1::ClusterService::NewStub(channel())->DescribeCluster(&context, {}, &found);
+        std::lock_guard lock(mutex_);
         for (auto& broker : found.brokers()) {
             if (std::find(addresses_.begin(), addresses_.end(), broker.address()) == addresses_.end()) {
                 addresses_.push_back(broker.address());
@@ -179,6 +185,7 @@ class Client {
         }
     }
 
+    // Calls for one partition take turns: two at once would take the same sequence.
     Produced produce(const std::string& topic, const std::vector<v1::Record>& records,
                      const ProduceOptions& options = {}) {
         v1::AppendRequest request;
@@ -190,15 +197,24 @@ class Client {
         for (auto& record : records) *request.mutable_records()->add_records() = record;
         auto sequence = options.sequence;
         bool own = !sequence && options.partition && !options.expected_offset;
-        auto key = std::make_pair(topic, options.partition.value_or(-1));
-        if (own) sequence = {name_, sequences_[key]};
+        auto until = Clock::now() + Millis(options.timeout_millis);
+        Writer* writer = own ? &writer_of(topic, *options.partition) : nullptr;
+        std::unique_lock<std::timed_mutex> turn;
+        if (own) {
+            turn = std::unique_lock(writer->turn, until);
+            if (!turn) {
+                throw Refused{"TIMED_OUT", "earlier calls for this partition took all the time", "NOT_APPENDED", ""};
+            }
+            sequence = {writer->name, writer->base};
+        }
+        int left = std::chrono::duration_cast<Millis>(until - Clock::now()).count();
         if (sequence) {
             request.mutable_producer()->set_client_id(sequence->first);
             request.mutable_producer()->set_base_sequence(sequence->second);
         }
         v1::AppendResponse response;
         try {
-            call(options.timeout_millis, !sequence, [&](grpc::ClientContext& context, int millis) {
+            call(left, !sequence, [&](grpc::ClientContext& context, int millis) {
                 wait(*request.mutable_timeout(), millis);
                 check(v1::ProducerService::NewStub(channel())->Append(&context, request, &response));
                 for (auto& result : response.results()) {
@@ -209,14 +225,14 @@ class Client {
                     }
                 }
             });
-        } catch (Refused& refused) {
-            if (own && refused.outcome != "NOT_APPENDED") {  // What comes next must not be taken for a repetition.
-                name_ = new_name();
-                sequences_.clear();
+        } catch (Refused&) {
+            if (own) {  // What comes next must not be taken for a repetition.
+                writer->name = new_name();
+                writer->base = 0;
             }
             throw;
         }
-        if (own) sequences_[key] += static_cast<int>(records.size());
+        if (own) writer->base = static_cast<int>((writer->base + records.size()) % (size_t{1} << 31));
         Produced produced;
         produced.places.resize(records.size());
         for (auto& result : response.results()) {
@@ -280,6 +296,23 @@ class Client {
     }
 
   private:
+    // The client's sequence in one partition.
+    struct Writer {
+        std::timed_mutex turn;
+        std::string name = new_name();
+        int base = 0;
+    };
+
+    Writer& writer_of(const std::string& topic, int partition) {
+        std::lock_guard lock(mutex_);
+        return writers_[{topic, partition}];
+    }
+
+    std::string address() {
+        std::lock_guard lock(mutex_);
+        return addresses_.front();
+    }
+
     static void check(const grpc::Status& status) {
         if (!status.ok()) throw explain(status);
     }
@@ -289,6 +322,7 @@ class Client {
     void call(int millis, bool certain_only, Attempt attempt) {
         auto until = Clock::now() + Millis(millis);
         for (bool uncertain = false;;) {
+            auto tried = address();
             try {
                 int left = std::chrono::duration_cast<Millis>(until - Clock::now()).count();
                 // What cannot be repeated has all the time.
@@ -305,17 +339,17 @@ class Client {
                     if (uncertain && (refused.again || late)) refused.outcome = "UNKNOWN";
                     throw;
                 }
-                next_broker(refused.leader);
+                next_broker(refused.leader, tried);
             }
         }
     }
 
+    std::recursive_mutex mutex_;  // Guards the four collections.
     std::deque<std::string> addresses_;
     std::map<std::string, std::shared_ptr<grpc::Channel>> channels_;
     std::map<std::string, Login> logins_;
     v1::Routing routing_;
-    std::string name_;
-    std::map<std::pair<std::string, int>, int> sequences_;  // The next one of each partition.
+    std::map<std::pair<std::string, int>, Writer> writers_;
 };
 
 // The next records, with the partitions that were assigned before them and revoked after.

@@ -72,14 +72,22 @@ function position(at) {
   return 'offset' in at ? { offset: at.offset } : { timestamp: stamp(at.timestamp_ms) };
 }
 
+// Waits for the earlier calls of a partition, at most so long.
+function turn(earlier, millis) {
+  return new Promise((done, fail) => {
+    const timer = setTimeout(() => fail(new Refused(
+      'TIMED_OUT', 'earlier calls for this partition took all the time', { outcome: 'NOT_APPENDED' })), millis);
+    earlier.then(() => { clearTimeout(timer); done(); });
+  });
+}
+
 // Asks one broker after another until one answers; goes to leaders if it is told to.
 class Client {
   constructor(addresses, { direct = false } = {}) {
     this.addresses = [...addresses];
     this.stubs = new Map();
     this.routing = direct ? 'ROUTING_LEADER_ONLY' : 'ROUTING_ANY';
-    this.name = crypto.randomUUID();
-    this.sequences = new Map(); // The next one of each partition.
+    this.writers = new Map(); // The sequence of each partition, and the last call in its queue.
   }
 
   stub(service) {
@@ -93,10 +101,10 @@ class Client {
   }
 
   // The leader that was named, or the next one that is known.
-  async nextBroker(refused) {
+  async nextBroker(refused, tried = this.addresses[0]) {
     const leader = refused?.metadata.leader_address;
     if (leader) this.addresses.unshift(leader);
-    else this.addresses.push(this.addresses.shift());
+    else if (tried === this.addresses[0]) this.addresses.push(this.addresses.shift()); // Once for all calls.
     await pause(20);
   }
 
@@ -120,6 +128,7 @@ class Client {
   async call(millis, attempt, certainOnly = false) {
     const until = Date.now() + millis;
     for (let uncertain = false; ;) {
+      const [tried] = this.addresses;
       try {
         const left = until - Date.now(); // What cannot be repeated has all of it.
         return await attempt(Math.max(10, certainOnly ? left : Math.min(left, ATTEMPT_MILLIS)));
@@ -131,35 +140,50 @@ class Client {
           if (uncertain && (refused.again || late)) refused.outcome = 'UNKNOWN';
           throw refused;
         }
-        await this.nextBroker(refused);
+        await this.nextBroker(refused, tried);
       }
     }
   }
 
+  // Calls for one partition are written in the order in which they were made, one at a time: two at once would take
+  // the same sequence.
   async produce(topic, records, { partition, timeout_ms: millis = 30_000, sequence, expected_offset: expected } = {}) {
+    if (sequence !== undefined || partition === undefined || expected !== undefined) {
+      return this.append(topic, records, partition, millis, sequence, expected);
+    }
     const place = `${topic}/${partition}`;
-    const own = sequence === undefined && partition !== undefined && expected === undefined;
-    const numbers = own ? { client_id: this.name, base: this.sequences.get(place) ?? 0 } : sequence;
+    if (!this.writers.has(place)) this.writers.set(place, { name: crypto.randomUUID(), base: 0, last: null });
+    const writer = this.writers.get(place);
+    const until = Date.now() + millis;
+    const earlier = Promise.resolve(writer.last);
+    let release;
+    const released = new Promise((done) => { release = done; });
+    writer.last = earlier.then(() => released);
+    try {
+      await turn(earlier, millis);
+      const numbers = { client_id: writer.name, base: writer.base };
+      const produced = await this.append(topic, records, partition, until - Date.now(), numbers).catch((refused) => {
+        Object.assign(writer, { name: crypto.randomUUID(), base: 0 }); // What comes next is no repetition.
+        throw refused;
+      });
+      writer.base = (writer.base + records.length) % 2 ** 31;
+      return produced;
+    } finally {
+      release();
+    }
+  }
+
+  async append(topic, records, partition, millis, numbers, expected) {
     const request = {
       topic, partition, acks: 'ACKS_ALL', routing: this.routing, expected_base_offset: expected, records: { records },
       producer: numbers && { client_id: numbers.client_id, base_sequence: numbers.base },
     };
-    let results;
-    try {
-      results = await this.call(millis, async (left) => {
-        const answer = await this.unary('ProducerService', 'append', { ...request, timeout: duration(left) }, left);
-        const failed = answer.results.find((result) => result.failure);
-        if (failed) throw problem(failed.failure.problem, failed.failure.outcome);
-        return answer.results;
-      }, !numbers);
-    } catch (refused) {
-      if (own && refused.outcome !== 'NOT_APPENDED') { // What comes next must not be taken for a repetition.
-        this.name = crypto.randomUUID();
-        this.sequences.clear();
-      }
-      throw refused;
-    }
-    if (own) this.sequences.set(place, numbers.base + records.length);
+    const results = await this.call(millis, async (left) => {
+      const answer = await this.unary('ProducerService', 'append', { ...request, timeout: duration(left) }, left);
+      const failed = answer.results.find((result) => result.failure);
+      if (failed) throw problem(failed.failure.problem, failed.failure.outcome);
+      return answer.results;
+    }, !numbers);
     const places = [];
     for (const { partition: its, record_indexes: indexes, appended } of results) {
       const those = indexes?.length ? indexes : records.map((_, index) => index);

@@ -57,39 +57,49 @@ def problem(what, outcome=0):
 Next = collections.namedtuple("Next", "assigned records revoked")
 
 
+class Writer:
+    """The client's sequence in one partition. Calls take turns: two at once would take the same numbers."""
+
+    def __init__(self) -> None:
+        self.turn, self.name, self.base = threading.Lock(), uuid.uuid4().hex, 0
+
+
 class Client:
-    """Asks one broker after another until one answers; goes to leaders if it is told to."""
+    """Asks one broker after another until one answers; goes to leaders if it is told to. Threads may share it."""
 
     def __init__(self, addresses, direct=False):
         self.addresses, self.channels = list(addresses), {}
         self.routing = common_pb2.ROUTING_LEADER_ONLY if direct else common_pb2.ROUTING_ANY
-        self.name, self.sequences = uuid.uuid4().hex, {}
+        self.lock, self.writers = threading.Lock(), collections.defaultdict(Writer)
 
     def channel(self):
-        address = self.addresses[0]
-        if address not in self.channels:
-            self.channels[address] = connect(address, OPTIONS)
-        return self.channels[address]
+        with self.lock:
+            address = self.addresses[0]
+            if address not in self.channels:
+                self.channels[address] = connect(address, OPTIONS)
+            return self.channels[address]
 
-    def next_broker(self, refused=None):
+    def next_broker(self, refused=None, tried=None):
         """The leader that was named, or the next one that is known."""
         leader = refused.metadata.get("leader_address") if refused else None
-        if leader:
-            self.addresses.insert(0, leader)
-        else:
-            self.addresses.append(self.addresses.pop(0))
+        with self.lock:
+            if leader:
+                self.addresses.insert(0, leader)
+            elif tried in (None, self.addresses[0]):  # Otherwise another call has moved on already.
+                self.addresses = self.addresses[1:] + self.addresses[:1]
         time.sleep(0.02)
 
     def learn(self):
         found = cluster_pb2_grpc.ClusterServiceStub(self.channel()).DescribeCluster(
             cluster_pb2.DescribeClusterRequest(), timeout=ATTEMPT_SECONDS)
-        self.addresses += [broker.address for broker in found.brokers if broker.address not in self.addresses]
+        with self.lock:
+            self.addresses += [broker.address for broker in found.brokers if broker.address not in self.addresses]
 
     def call(self, seconds, attempt, certain_only=False):
         """Runs attempt(channel, timeout), which may raise Refused, again and again as long as that can help."""
         until, uncertain = time.monotonic() + seconds, False
         while True:
-            left = until - time.monotonic()
+            left, tried = until - time.monotonic(), self.addresses[0]
             own = left if certain_only else min(left, ATTEMPT_SECONDS)  # What cannot be repeated has all the time.
             try:
                 return attempt(self.channel(), max(0.01, own))
@@ -103,15 +113,31 @@ class Client:
                 if uncertain and (refused.again or late):
                     refused.outcome = "UNKNOWN"
                 raise refused
-            self.next_broker(refused)
+            self.next_broker(refused, tried)
 
     def produce(self, topic, records, partition=None, timeout_ms=30000, sequence=None, expected_offset=None):
+        if sequence is not None or partition is None or expected_offset is not None:
+            return self.append(topic, records, partition, timeout_ms / 1000, sequence, expected_offset)
+        until = time.monotonic() + timeout_ms / 1000
+        with self.lock:
+            writer = self.writers[topic, partition]
+        if not writer.turn.acquire(timeout=timeout_ms / 1000):
+            raise Refused("TIMED_OUT", "earlier calls for this partition took all the time", "NOT_APPENDED")
+        try:
+            sequence = {"client_id": writer.name, "base": writer.base}
+            produced = self.append(topic, records, partition, until - time.monotonic(), sequence, own=True)
+            writer.base = (writer.base + len(records)) % 2**31
+            return produced
+        except BaseException:
+            writer.name, writer.base = uuid.uuid4().hex, 0  # What comes next must not be taken for a repetition.
+            raise
+        finally:
+            writer.turn.release()
+
+    def append(self, topic, records, partition, seconds, sequence, expected_offset=None, own=False):
         request = producer_pb2.AppendRequest(
             topic=topic, partition=partition, acks=common_pb2.ACKS_ALL, routing=self.routing,
             expected_base_offset=expected_offset, records=common_pb2.RecordList(records=records))
-        own = sequence is None and partition is not None and expected_offset is None
-        if own:
-            sequence = {"client_id": self.name, "base": self.sequences.get((topic, partition), 0)}
         if sequence:
             request.producer.client_id, request.producer.base_sequence = sequence["client_id"], sequence["base"]
 
@@ -124,14 +150,7 @@ class Client:
                     raise problem(result.failure.problem, result.failure.outcome)
             return results
 
-        try:
-            results = self.call(timeout_ms / 1000, attempt, certain_only=not sequence)
-        except Refused as refused:
-            if own and refused.outcome != "NOT_APPENDED":  # What comes next must not be taken for a repetition.
-                self.name, self.sequences = uuid.uuid4().hex, {}
-            raise
-        if own:
-            self.sequences[topic, partition] = sequence["base"] + len(records)
+        results = self.call(seconds, attempt, certain_only=not sequence)
         places = [None] * len(records)  # Partition and offset of each.
         for result in results:
             for at, index in enumerate(result.record_indexes or range(len(records))):

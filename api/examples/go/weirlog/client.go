@@ -17,6 +17,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -35,13 +36,14 @@ const (
 	messageBytes = 64 << 20
 )
 
-// Client asks one broker after another until one answers. It and what comes from it are for one goroutine at a time.
+// Client asks one broker after another until one answers. Goroutines may share it, but not a Consumer.
 type Client struct {
+	routing v1.Routing
+
+	mutex       sync.Mutex // Guards the fields below.
 	addresses   []string
 	connections map[string]*grpc.ClientConn
-	routing     v1.Routing
-	name        string
-	sequences   map[partition]int32 // The next one of each.
+	sequences   map[partition]chan Sequence // Holds the next one of each, unless a call has taken it.
 }
 
 type partition struct {
@@ -67,8 +69,7 @@ func NewClient(addresses ...string) *Client {
 		addresses:   append([]string(nil), addresses...),
 		connections: map[string]*grpc.ClientConn{},
 		routing:     v1.Routing_ROUTING_ANY,
-		name:        newName(),
-		sequences:   map[partition]int32{},
+		sequences:   map[partition]chan Sequence{},
 	}
 }
 
@@ -81,6 +82,8 @@ func NewDirectClient(addresses ...string) *Client {
 
 // Close ends all connections, and with them what consumers have open.
 func (c *Client) Close() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
 	for _, connection := range c.connections {
 		connection.Close()
 	}
@@ -106,7 +109,8 @@ type Produced struct {
 	Repeated bool    // They were there already.
 }
 
-// Produce returns once the records are acknowledged.
+// Produce returns once the records are acknowledged. Calls for one partition take turns: two at once would take the
+// same sequence.
 func (c *Client) Produce(
 	ctx context.Context, topic string, records []*v1.Record, options ProduceOptions,
 ) (*Produced, error) {
@@ -118,28 +122,44 @@ func (c *Client) Produce(
 		ExpectedBaseOffset: options.ExpectedOffset,
 		Payload:            &v1.AppendRequest_Records{Records: &v1.RecordList{Records: records}},
 	}
-	own := options.Sequence == nil && options.Partition != nil && options.ExpectedOffset == nil
-	sequence, place := options.Sequence, partition{topic: topic}
-	if own {
-		place.number = *options.Partition
-		sequence = &Sequence{c.name, c.sequences[place]}
+	ctx, cancel := bounded(ctx, produceTime)
+	defer cancel()
+	sequence := options.Sequence
+	var next Sequence
+	if sequence == nil && options.Partition != nil && options.ExpectedOffset == nil {
+		turn := c.turn(partition{topic, *options.Partition})
+		select {
+		case own := <-turn:
+			sequence = &own
+		case <-ctx.Done():
+			message := "earlier calls for this partition took all the time"
+			return nil, &Refused{Reason: "TIMED_OUT", Message: message, Outcome: NotAppended}
+		}
+		next = Sequence{ClientID: newName()} // After a failure, what comes next must not be taken for a repetition.
+		defer func() { turn <- next }()
 	}
 	if sequence != nil {
 		request.Producer = &v1.ProducerSequence{ClientId: sequence.ClientID, BaseSequence: sequence.Base}
 	}
-	ctx, cancel := bounded(ctx, produceTime)
-	defer cancel()
 	results, refused := c.append(ctx, request)
 	if refused != nil {
-		if own && refused.Outcome != NotAppended { // What comes next must not be taken for a repetition.
-			c.name, c.sequences = newName(), map[partition]int32{}
-		}
 		return nil, refused
 	}
-	if own {
-		c.sequences[place] = int32((int64(sequence.Base) + int64(len(records))) % (1 << 31))
+	if sequence != nil {
+		next = Sequence{sequence.ClientID, int32((int64(sequence.Base) + int64(len(records))) % (1 << 31))}
 	}
 	return produced(len(records), results), nil
+}
+
+// turn returns the channel from which a call takes the partition's next sequence, and to which it gives it back.
+func (c *Client) turn(place partition) chan Sequence {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.sequences[place] == nil {
+		c.sequences[place] = make(chan Sequence, 1)
+		c.sequences[place] <- Sequence{ClientID: newName()}
+	}
+	return c.sequences[place]
 }
 
 func (c *Client) append(ctx context.Context, request *v1.AppendRequest) (results []*v1.AppendResult, _ *Refused) {
@@ -280,6 +300,7 @@ func (c *Client) call(
 	}
 	uncertain := false
 	for {
+		tried := c.address()
 		refused := c.try(ctx, attemptTime, attempt)
 		if refused == nil {
 			return nil
@@ -293,7 +314,7 @@ func (c *Client) call(
 			}
 			return refused
 		}
-		c.nextBroker(refused)
+		c.nextBroker(refused, tried)
 	}
 }
 
@@ -309,7 +330,15 @@ func (c *Client) try(
 	return attempt(ctx, connection)
 }
 
+func (c *Client) address() string {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.addresses[0]
+}
+
 func (c *Client) connection() (*grpc.ClientConn, error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
 	address := c.addresses[0]
 	if known := c.connections[address]; known != nil {
 		return known, nil
@@ -336,12 +365,14 @@ func (c *Client) connection() (*grpc.ClientConn, error) {
 }
 
 // nextBroker turns to the leader that was named, or to the next one that is known.
-func (c *Client) nextBroker(refused *Refused) {
+func (c *Client) nextBroker(refused *Refused, tried string) {
+	c.mutex.Lock()
 	if leader := refused.Metadata["leader_address"]; leader != "" {
 		c.addresses = append([]string{leader}, c.addresses...)
-	} else {
+	} else if tried == c.addresses[0] { // Otherwise another call has moved on already.
 		c.addresses = append(c.addresses[1:], c.addresses[0])
 	}
+	c.mutex.Unlock()
 	time.Sleep(20 * time.Millisecond)
 }
 
@@ -352,6 +383,8 @@ func (c *Client) learn() {
 		if failure != nil {
 			return explain(ctx, failure)
 		}
+		c.mutex.Lock()
+		defer c.mutex.Unlock()
 		known := map[string]bool{}
 		for _, address := range c.addresses {
 			known[address] = true

@@ -204,7 +204,7 @@ func (c *Consumer) handle(next message, polled *Polled) *Refused {
 			return next.end
 		}
 		c.cancel()
-		c.client.nextBroker(next.end)
+		c.client.nextBroker(next.end, c.client.address())
 		c.open()
 		return nil
 	}

@@ -20,7 +20,7 @@ class ConformanceTest {
     private static final Path DRIVERS = Repository.ROOT.resolve("api/conformance/drivers");
 
     /// The Java client makes batches by itself, and numbers what is in them.
-    private static final Set<String> NOT_IN_JAVA = Set.of("idempotent-retry", "compare-and-append");
+    private static final Set<String> NOT_IN_JAVA = Set.of("idempotent-retry", "reused-sequence", "compare-and-append");
 
     /// Whether these fail depends on what is under way when a node goes.
     private static final Set<String> CHANCE = Set.of("leader-killed", "broker-stopped");
@@ -80,6 +80,7 @@ class ConformanceTest {
                         "offset-out-of-range",
                         "deadline",
                         "idempotent-retry",
+                        "reused-sequence",
                         "compare-and-append",
                         "group-resume",
                         "fenced-member"));

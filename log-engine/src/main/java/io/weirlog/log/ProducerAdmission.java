@@ -59,6 +59,12 @@ public final class ProducerAdmission {
         endOffset += header.lastOffsetDelta() + 1L;
     }
 
+    /// The sequence that the producer's next batch must begin with.
+    public int nextSequence(long producerId) {
+        var state = stateOf(producerId);
+        return state == null ? 0 : state.nextSequence();
+    }
+
     /// Whether the transaction is open here that a transactional batch belongs to: its producer has begun one in the
     /// same epoch.
     public boolean isInOpenTransaction(ByteBuffer batch) {

@@ -121,6 +121,10 @@ final class ProducerState {
                 : new OutsideTransaction(new Offset(transactionStart.getAsLong()));
     }
 
+    int nextSequence() {
+        return batches.isEmpty() ? 0 : ProducerTable.plus(batches.getLast().lastSequence(), 1);
+    }
+
     /// Whether a transaction is open that the producer has begun in this epoch.
     boolean isOpenIn(short batchEpoch) {
         return transactionStart.isPresent() && batchEpoch == epoch;

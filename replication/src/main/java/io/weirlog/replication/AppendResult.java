@@ -35,13 +35,24 @@ public sealed interface AppendResult {
     ///
     /// @param first where; empty if it is so old that nobody knows any more
     /// @param acknowledgedBy as in [Appended]
-    record Repeated(Optional<First> first, int recordCount, int acknowledgedBy, Durability durability)
+    /// @param reused present if the first batch has other records than this one. Kafka's protocol goes by the
+    ///     numbers alone; gRPC refuses the append
+    record Repeated(
+            Optional<First> first, int recordCount, int acknowledgedBy, Durability durability, Optional<Reused> reused)
             implements InLog {
+        /// A retry, as far as the log shows.
+        public Repeated(Optional<First> first, int recordCount, int acknowledgedBy, Durability durability) {
+            this(first, recordCount, acknowledgedBy, durability, Optional.empty());
+        }
+
         @Override
         public Repeated heldBy(int replicas) {
-            return new Repeated(first, recordCount, replicas, durability);
+            return new Repeated(first, recordCount, replicas, durability, reused);
         }
     }
+
+    /// A sequence under which the producer has appended other records before.
+    record Reused(int sequence, int nextSequence) {}
 
     /// When a batch that came again was appended.
     record First(Offset baseOffset, LeaderEpoch epoch, long appendTimeMillis) {}

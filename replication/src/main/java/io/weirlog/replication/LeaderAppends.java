@@ -4,7 +4,9 @@ import io.weirlog.common.Durability;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.log.RepeatedBatches;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.PendingAppends.Pending;
 import io.weirlog.replication.core.LeaderPartition;
 import io.weirlog.replication.core.PartitionMetadata;
@@ -132,6 +134,7 @@ final class LeaderAppends {
             command.refuse(new AppendRefusal.Overloaded(OPEN_FILES)); // As its first coming in this turn.
             return;
         }
+        var reused = repeated.first().flatMap(place -> reuse(command, place.baseOffset()));
         command.batch().close();
         var first = repeated.first()
                 .map(place -> new AppendResult.First(
@@ -144,9 +147,19 @@ final class LeaderAppends {
                     "it was appended before, but too many appends wait for an acknowledgement to wait for this one"));
             return;
         }
-        await(command, repeated.end(), new AppendResult.Repeated(first, command.offsetCount(), 0, durability));
+        await(command, repeated.end(), new AppendResult.Repeated(first, command.offsetCount(), 0, durability, reused));
         awaitingLocal.completeUpTo(leader.localEnd(), 1);
         awaitingHighWatermark.completeUpTo(leader.highWatermark(), leader.inSyncCount());
+    }
+
+    private Optional<AppendResult.Reused> reuse(AppendCommand command, Offset first) {
+        var batch = command.batch().buffer();
+        if (command.imported() || !RepeatedBatches.differ(log, first, batch)) {
+            return Optional.empty();
+        }
+        var header = RecordBatch.of(batch);
+        return Optional.of(
+                new AppendResult.Reused(header.baseSequence(), log.admission().nextSequence(header.producerId())));
     }
 
     /// False if that failed: then the partition has stopped.

@@ -186,6 +186,34 @@ class IdempotentAppendTest {
     }
 
     @Test
+    void otherRecordsUnderAUsedSequenceAreRefused(TestInfo test) {
+        var topic = topic(test);
+        var first = request(topic, named("twice.sh", 0), "a", "b");
+        append(first);
+        append(request(topic, named("twice.sh", 2), "c"));
+
+        var keyed = first.clone();
+        keyed.getRecordsBuilder().getRecordsBuilder(1).setKey(ByteString.EMPTY);
+        var withHeader = first.clone();
+        withHeader.getRecordsBuilder().getRecordsBuilder(0).addHeadersBuilder().setKey("h");
+        for (var other : List.of(request(topic, named("twice.sh", 0), "a", "x"), keyed, withHeader)) {
+            var problem = refused(other);
+            assertEquals(ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE, problem.getReason());
+            assertTrue(problem.getMessage().contains("other records"), problem::getMessage);
+            assertEquals("3", problem.getMetadataOrThrow("expected"));
+        }
+
+        var encodedAnew = first.clone().setCompression(io.weirlog.v1.Compression.COMPRESSION_GZIP);
+        encodedAnew
+                .getRecordsBuilder()
+                .getRecordsBuilder(0)
+                .getTimestampBuilder()
+                .setSeconds(1_000);
+        assertTrue(append(encodedAnew).getRepeated());
+        assertEquals(List.of("a", "b", "c"), node.values(topic, 0));
+    }
+
+    @Test
     void aNameIsEnough(TestInfo test) {
         var topic = topic(test);
         for (var again = 0; again < 3; again++) {
@@ -281,6 +309,8 @@ class IdempotentAppendTest {
             assertEquals(
                     first.getAppended().getBaseOffset(), again.getAppended().getBaseOffset());
             assertTrue(again.getAppended().getRepeated());
+            var other = request("t", named("n", 0), "b").build();
+            assertThrows(StatusRuntimeException.class, () -> after.producer().append(other));
             assertEquals(List.of("x", "a"), after.values("t", 0));
         }
     }

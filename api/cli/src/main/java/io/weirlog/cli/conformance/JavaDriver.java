@@ -94,7 +94,7 @@ public final class JavaDriver {
                         .withPartitions(command.get("partitions").getAsInt());
                 var _ = client().admin().createTopic(topic);
             }
-            case "produce" -> answer.add("records", produce(command));
+            case "produce", "produce_each" -> answer.add("records", produce(command));
             case "fetch" -> fetch(command, answer);
             case "list_offset" ->
                 client().admin()

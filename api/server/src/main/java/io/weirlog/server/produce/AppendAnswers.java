@@ -53,7 +53,11 @@ final class AppendAnswers {
         leader(id).ifPresent(answer::setLeader);
         return switch (result) {
             case AppendResult.Appended appended -> answer.setAppended(appended(appended));
-            case AppendResult.Repeated repeated -> answer.setAppended(repeated(repeated));
+            case AppendResult.Repeated repeated ->
+                repeated.reused()
+                        .map(reused -> answer.setFailure(
+                                notAppended(ServerProblems.reusedSequence(reused.nextSequence(), reused.sequence()))))
+                        .orElseGet(() -> answer.setAppended(repeated(repeated)));
             case AppendResult.NotAppended(var refusal) -> answer.setFailure(notAppended(refused(topic, id, refusal)));
             case AppendResult.Unknown unknown -> answer.setFailure(unknown(unknown));
         };

@@ -206,6 +206,15 @@ public final class ServerProblems {
                 Map.of("expected", Integer.toString(expected), "found", Integer.toString(found)));
     }
 
+    public static Problem reusedSequence(int expected, int found) {
+        return Problems.problem(
+                Status.Code.FAILED_PRECONDITION,
+                ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE,
+                "the producer has appended other records under the sequence " + found + ", and its next one is "
+                        + expected + ": give each record a number of its own, and each writer a name of its own",
+                Map.of("expected", Integer.toString(expected), "found", Integer.toString(found)));
+    }
+
     public static Problem unknownProducer(int found) {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,
