@@ -24,6 +24,7 @@ final class BatchStream {
     private int at;
     private int next;
     private int end;
+    private long endOffset;
     private OffsetOrder order;
 
     /// It has no batches until [#start] is called.
@@ -42,7 +43,8 @@ final class BatchStream {
         bufferAt = 0;
         next = 0;
         end = view.endPosition(segmentIndex);
-        order = new OffsetOrder(segment.baseOffset(), view.endOffset(segmentIndex));
+        endOffset = view.endOffset(segmentIndex);
+        order = new OffsetOrder(segment.baseOffset(), endOffset);
         buffer.limit(0);
     }
 
@@ -51,6 +53,10 @@ final class BatchStream {
     /// @throws CorruptLogException if there is no good batch
     boolean next() throws IOException {
         if (next == end) {
+            if (order.nextOffset() != endOffset) {
+                // Once this segment is merged with the next, the loss would pass for a gap of compaction.
+                throw new CorruptLogException(path, end, "the segment ends before offset " + order.nextOffset());
+            }
             return false;
         }
         at = next;
@@ -58,6 +64,9 @@ final class BatchStream {
         var sizeBytes = batch().sizeBytes();
         if (sizeBytes < BatchFormat.HEADER_BYTES) {
             throw new CorruptLogException(path, at, "a batch claims " + sizeBytes + " bytes");
+        }
+        if (sizeBytes > buffer.capacity() && sizeBytes <= end - at) {
+            validateCrc(sizeBytes); // Before the length decides how much memory is taken.
         }
         need(sizeBytes);
         var batch = batch();
@@ -67,6 +76,12 @@ final class BatchStream {
         next = at + sizeBytes;
         validatePlace();
         return true;
+    }
+
+    private void validateCrc(int sizeBytes) throws IOException {
+        if (file.crcOfBatch(at, at + sizeBytes) != batch().crc()) {
+            throw corrupt("a batch's CRC is wrong");
+        }
     }
 
     private void validatePlace() throws IOException {

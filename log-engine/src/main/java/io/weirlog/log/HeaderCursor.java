@@ -7,7 +7,6 @@ import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /// Walks over the headers of the batches that lie in a part of a segment, by their lengths; the records between them
 /// are not read, or only because they are near.
@@ -130,15 +129,9 @@ final class HeaderCursor implements AutoCloseable {
 
     /// Validates the current batch's CRC. It reads in pieces, because a damaged length may claim a whole segment.
     void validateCrc() throws IOException {
-        if (!(isInWindow(at, next - at) ? header().crcIsValid() : computeCrc() == header().crc())) {
+        if (!(isInWindow(at, next - at) ? header().crcIsValid() : file.crcOfBatch(at, next) == header().crc())) {
             throw wrongCrc();
         }
-    }
-
-    private long computeCrc() throws IOException {
-        var crc = new CRC32C();
-        file.readInChunks(at + BatchFormat.ATTRIBUTES_AT, next, crc::update);
-        return crc.getValue();
     }
 
     /// The whole current batch, with a valid CRC.

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.record.BatchFormat;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +70,13 @@ final class SegmentFile implements Closeable {
         } finally {
             ChunkPool.DIRECT.giveBack(chunk);
         }
+    }
+
+    /// Computes the CRC of the batch between two positions.
+    long crcOfBatch(int start, int end) throws IOException {
+        var crc = new CRC32C();
+        readInChunks(start + BatchFormat.ATTRIBUTES_AT, end, crc::update);
+        return crc.getValue();
     }
 
     /// See [Storage.ReadableFile#transferTo].

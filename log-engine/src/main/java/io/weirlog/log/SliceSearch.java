@@ -122,6 +122,7 @@ final class SliceSearch {
                 if (header.baseOffset() >= upTo || headers.endPosition() > wanted) {
                     return new Stop(headers.position(), header.baseOffset());
                 }
+                validateEpoch(header, headers.position());
                 stop = new Stop(headers.endPosition(), header.nextOffset());
             }
         } catch (DamagedLogException e) {

@@ -141,6 +141,37 @@ class DamagedReadsTest {
         }
     }
 
+    /// Merged with its neighbour, the loss would pass for a gap of compaction.
+    @Test
+    void compactionDoesNotHideLostBatches() throws IOException {
+        var config = LogConfig.builder().compacted(true).build();
+        try (var log = write(config, true)) {
+            log.append(List.of(TestLogs.batch(1, 100)), TestLogs.EPOCH, 0);
+            log.roll();
+        }
+        try (var file = disk.openForWrite(SEGMENT)) {
+            file.truncate(5L * BATCH_BYTES);
+        }
+        try (var log = CrashRun.open(disk, config)) {
+            var memory = new CompactionMemory(1 << 16, 0.75, 1, 2);
+            assertThrows(
+                    CorruptLogException.class,
+                    () -> log.compaction()
+                            .clean(OwnerThread.Step::run, memory, _ -> {}, log.logEndOffset(), TestLogs.NOW));
+        }
+    }
+
+    /// A reader takes the epoch of a slice's last batch for its position, and no later batch contradicts it.
+    @Test
+    void aSliceEndsBeforeAWrongEpoch() throws IOException {
+        try (var log = write(CONFIG, true)) {
+            disk.flipBit(SEGMENT, 8L * ((BATCHES - 1) * BATCH_BYTES + BatchFormat.MAGIC_AT - 1) + 4);
+            try (var slice = TestLogs.slice(log, Offset.ZERO, 1 << 20, log.logEndOffset())) {
+                assertTrue(slice.length() < BATCHES * BATCH_BYTES, "it has " + slice.length() + " bytes");
+            }
+        }
+    }
+
     /// The last byte of the base offset, and that of the leader epoch.
     @ParameterizedTest
     @ValueSource(ints = {BatchFormat.LENGTH_AT - 1, BatchFormat.MAGIC_AT - 1})

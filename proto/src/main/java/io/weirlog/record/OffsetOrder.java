@@ -17,6 +17,11 @@ public final class OffsetOrder {
         this.endOffset = endOffset;
     }
 
+    /// Where the batches so far end.
+    public long nextOffset() {
+        return nextOffset;
+    }
+
     /// Whether the next batch has to be compared with its successor.
     public boolean followsGap(RecordBatch header) {
         return header.baseOffset() > nextOffset;
