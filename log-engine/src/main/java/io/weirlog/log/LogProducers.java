@@ -104,6 +104,16 @@ final class LogProducers {
         table = tableAt(snapshots, parts, base, end);
     }
 
+    /// Replaces a segment's damaged transaction index.
+    void repairTransactionIndex(LogView view, int segmentIndex) throws IOException {
+        var parts = new ArrayList<Part>();
+        for (var i = 0; i <= segmentIndex; i++) {
+            parts.add(new Part(view.segment(i), view.endPosition(i), view.endOffset(i)));
+        }
+        new TransactionIndexRepair(context, snapshots, checksums).rebuild(parts);
+        checksums.storeIfThereIsRoom(view);
+    }
+
     /// Forgets everything: the log has nothing any more.
     void clear() throws IOException {
         snapshots.removeAfter(-1);

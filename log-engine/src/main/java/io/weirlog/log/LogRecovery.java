@@ -269,6 +269,9 @@ final class LogRecovery {
         if (!Optional.of(epochs).equals(knownEpochs)) {
             EpochFile.write(storage, context.directory(), epochs);
         }
+        for (var segment : scanned.segments()) {
+            segment.transactions(); // Takes the checksums of the index now, while it is as the scan wrote it.
+        }
         segments.addAll(scanned.segments());
         var view = view(segments, scanned.endOffset(), scanned.activeBytes(), epochs);
         checksums.storeIfThereIsRoom(view);

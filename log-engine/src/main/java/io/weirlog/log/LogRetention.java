@@ -54,9 +54,8 @@ final class LogRetention {
             var expired = new RetentionPolicy(context.config())
                     .expiredSegments(
                             segments,
-                            segment -> ageStart(view, segment, nowMillis),
-                            segment -> context.storage()
-                                    .lastModifiedMillis(view.segment(segment).file()),
+                            segment -> ageStart(view, segment),
+                            segment -> writtenMillis(view.segment(segment)),
                             nowMillis,
                             trustedNow,
                             view.lastStableOffset(highWatermark.value()));
@@ -75,7 +74,7 @@ final class LogRetention {
     }
 
     /// The time from which a segment's age counts. A damaged one is as old as its file: no record that counts is later.
-    private OptionalLong ageStart(LogView view, int segment, long nowMillis) throws IOException {
+    private OptionalLong ageStart(LogView view, int segment) throws IOException {
         try {
             return latestTimestamp(view, segment);
         } catch (DamagedLogException e) {
@@ -83,9 +82,13 @@ final class LogRetention {
             if (reportedBaseOffsets.add(damaged.baseOffset())) {
                 LOG.error("{}; retention goes by the time of the file", e.getMessage());
             }
-            return OptionalLong.of(
-                    context.storage().lastModifiedMillis(damaged.file()).orElse(nowMillis));
+            return writtenMillis(damaged);
         }
+    }
+
+    private OptionalLong writtenMillis(Segment segment) throws IOException {
+        var storage = context.storage();
+        return storage.exists(segment.file()) ? storage.lastModifiedMillis(segment.file()) : OptionalLong.empty();
     }
 
     private static OptionalLong latestTimestamp(LogView view, int segment) throws IOException {
@@ -108,6 +111,9 @@ final class LogRetention {
         for (var i = 0; i < view.segmentCount(); i++) {
             try {
                 view.segment(i).repairIndexes(view.endPosition(i));
+                if (view.segment(i).hasDamagedTransactionIndex()) {
+                    producers.repairTransactionIndex(view, i);
+                }
             } catch (DamagedLogException e) {
                 LOG.error("{}: no index can be made", view.segment(i).file(), e);
             } catch (IOException e) {
@@ -118,12 +124,12 @@ final class LogRetention {
 
     /// From the segments that are open anyway.
     private long newestTimestamp(LogView view, long nowMillis) throws IOException {
-        var newest = ageStart(view, view.segmentCount() - 1, nowMillis);
+        var newest = ageStart(view, view.segmentCount() - 1);
         if (newest.isEmpty() && view.segmentCount() > 1) {
-            newest = ageStart(view, view.segmentCount() - 2, nowMillis);
+            newest = ageStart(view, view.segmentCount() - 2);
         }
         if (newest.isEmpty()) {
-            newest = context.storage().lastModifiedMillis(view.active().file());
+            newest = writtenMillis(view.active());
         }
         return newest.orElse(0) > nowMillis ? 0 : newest.orElse(0);
     }

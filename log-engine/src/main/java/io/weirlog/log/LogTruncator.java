@@ -5,6 +5,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// Takes records off the end of a log, for good (L5). By the owner, with no sync beside it.
 ///
@@ -196,7 +197,9 @@ final class LogTruncator {
 
     private void cutSegment(LogView view, Cut cut) throws IOException {
         var old = view.segment(cut.segmentIndex());
-        var kept = Segment.active(context, old.baseOffset(), newIndexes(old, cut));
+        var aborted = old.transactions().endingBefore(cut.endOffset());
+        var kept = Segment.active(context, old.baseOffset(), newIndexes(old, cut, aborted));
+        kept.expectAborted(aborted);
         var unread = old.retireIfUnused();
         if (!unread) {
             replaceByPrefix(old, cut.position());
@@ -214,8 +217,7 @@ final class LogTruncator {
     }
 
     /// In new files: the old ones may be mapped.
-    private SegmentIndexes newIndexes(Segment old, Cut cut) throws IOException {
-        var aborted = old.transactions().endingBefore(cut.endOffset());
+    private SegmentIndexes newIndexes(Segment old, Cut cut, List<AbortedTransaction> aborted) throws IOException {
         old.indexFiles().delete();
         TransactionIndex.write(context, old.baseOffset(), aborted);
         producers.checksums().forget(old.baseOffset(), Long.MAX_VALUE);

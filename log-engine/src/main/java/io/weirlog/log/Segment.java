@@ -61,6 +61,9 @@ final class Segment implements MappedIndexes.Owner {
     private volatile @Nullable DamagedLogException unopenable;
 
     private volatile @Nullable TransactionIndex transactions;
+    /// Damaged ones that readers or a sync may still use. Under the segment's lock.
+    private final List<TransactionIndex> replacedTransactions = new ArrayList<>();
+
     private volatile @Nullable SegmentFile reader;
     private volatile Storage.@Nullable WritableFile writer;
 
@@ -289,6 +292,25 @@ final class Segment implements MappedIndexes.Owner {
         return open;
     }
 
+    /// Sets the entries that the file of the transaction index must hold, just after they were written or validated.
+    synchronized void expectAborted(List<AbortedTransaction> entries) {
+        var old = transactions;
+        if (old != null) {
+            replacedTransactions.add(old);
+        }
+        transactions = TransactionIndex.of(context, baseOffset, entries);
+    }
+
+    /// Whether the transaction index waits for a rebuild.
+    boolean hasDamagedTransactionIndex() {
+        var open = transactions;
+        return open != null && open.isDamaged() && isWorthAnotherTransactionIndex();
+    }
+
+    private synchronized boolean isWorthAnotherTransactionIndex() {
+        return replacedTransactions.size() < REPLACEMENTS_MAX;
+    }
+
     /// Whether it is known that no aborted transaction has its marker here. For readers that are not counted in: of a
     /// segment that is gone nothing is known, since its index may have lost its name before it was opened.
     boolean isKnownToAbortNothing() {
@@ -474,6 +496,9 @@ final class Segment implements MappedIndexes.Owner {
             var openTransactions = transactions;
             if (openTransactions != null) {
                 openTransactions.close();
+            }
+            for (var replaced : replacedTransactions) {
+                replaced.close();
             }
             var openReader = reader;
             if (openReader != null) {

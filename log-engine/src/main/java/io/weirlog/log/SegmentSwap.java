@@ -60,6 +60,7 @@ final class SegmentSwap {
             throw state.poison(e);
         }
         var replacement = Segment.completed(context, base, cleaned.sizeBytes(), endOffset);
+        replacement.expectAborted(cleaned.aborted());
         state.publish(view.replaced(index, old.size(), replacement));
         old.forEach(Segment::release);
         old.forEach(segment -> DeletedSegment.unlinkLater(

@@ -1,8 +1,11 @@
 package io.weirlog.log;
 
 import io.weirlog.log.storage.Storage;
+import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,43 +24,55 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Lookups may come from any thread, appends from the one that owns the segment, [#sync] from another.
+/// Each lookup validates the entries that it reads ([BlockChecksums]).
 public final class TransactionIndex {
     public static final int ENTRY_BYTES = 34;
     private static final short VERSION = 0;
-    private static final int LAST_OFFSET_AT = 18;
-    /// As many entries as are read at once.
-    private static final int CHUNK_BYTES = ChunkPool.CHUNK_BYTES / ENTRY_BYTES * ENTRY_BYTES;
 
     private final Storage storage;
     private final Path file;
 
     /// Written by the owner, after the entry itself.
-    private volatile int entries;
+    private volatile BlockChecksums checksums;
+    /// Whether the file has lost or changed entries, or cannot be read.
+    private volatile boolean damaged;
     /// Set by the owner, reset by whoever syncs before it does so.
     private volatile boolean dirty;
 
     private Storage.@Nullable ReadableFile reader;
     private Storage.@Nullable WritableFile writer;
 
-    private TransactionIndex(Storage storage, Path file, int entries) {
-        this.storage = storage;
-        this.file = file;
-        this.entries = entries;
-        this.dirty = entries > 0;
+    private TransactionIndex(LogContext context, long baseOffset, BlockChecksums checksums) {
+        this.storage = context.storage();
+        this.file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
+        this.checksums = checksums;
+        this.dirty = checksums.entries() > 0;
     }
 
-    /// The index of a segment that is there. What is in it counts as not yet synced.
+    /// The index of a segment whose file must hold these entries. They count as not yet synced.
+    static TransactionIndex of(LogContext context, long baseOffset, List<AbortedTransaction> entries) {
+        return new TransactionIndex(context, baseOffset, BlockChecksums.of(entries));
+    }
+
+    /// The same for a file that is believed as it is now.
     static TransactionIndex open(LogContext context, long baseOffset) throws IOException {
         var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
-        var bytes = context.storage().exists(file) ? context.storage().sizeBytes(file) : 0;
-        return new TransactionIndex(context.storage(), file, Math.toIntExact(bytes / ENTRY_BYTES));
+        var count = context.storage().exists(file) ? context.storage().sizeBytes(file) / ENTRY_BYTES : 0;
+        if (count == 0) {
+            return of(context, baseOffset, List.of());
+        }
+        try (var in = context.storage().openForRead(file)) {
+            var bytes = ByteBuffer.allocate(Math.toIntExact(count * ENTRY_BYTES));
+            in.read(0, bytes);
+            return of(context, baseOffset, entriesIn(bytes.flip()));
+        }
     }
 
     /// A new one; what was in the file is gone.
     static TransactionIndex create(LogContext context, long baseOffset) throws IOException {
         var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
         context.storage().delete(file);
-        return new TransactionIndex(context.storage(), file, 0);
+        return of(context, baseOffset, List.of());
     }
 
     /// Replaces an index by one with these entries, or by none. Durable on return, but for the file's name.
@@ -73,39 +88,50 @@ public final class TransactionIndex {
         }
     }
 
-    int entries() {
-        return entries;
+    BlockChecksums checksums() {
+        return checksums;
     }
 
     boolean isEmpty() {
-        return entries == 0;
+        return checksums.entries() == 0;
+    }
+
+    boolean isDamaged() {
+        return damaged;
+    }
+
+    /// Marks the file for a rebuild by the owner. By any thread.
+    void reject() {
+        damaged = true;
     }
 
     /// @return whether this made the file, whose name is then not durable yet
     boolean append(AbortedTransaction aborted) throws IOException {
-        var count = entries;
+        var before = checksums;
         var entry = ByteBuffer.allocate(ENTRY_BYTES);
         put(entry, aborted);
-        writer().write((long) count * ENTRY_BYTES, entry.flip());
+        writer().write((long) before.entries() * ENTRY_BYTES, entry.flip());
         dirty = true;
-        entries = count + 1;
-        return count == 0;
+        checksums = before.plus(entry.clear());
+        return before.entries() == 0;
     }
 
     /// Adds the transactions that overlap [`from`, `to`).
     ///
     /// @return whether those of later segments cannot: everything before `to` was decided here
     boolean collect(long from, long to, List<AbortedTransaction> found) throws IOException {
-        var count = entries;
-        for (var i = firstEndingAt(from, count); i < count; ) {
-            for (var aborted : read(i, count)) {
+        var known = checksums;
+        for (var block = blockOf(from, known); block < known.blocks(); block++) {
+            for (var aborted : read(block, known)) {
+                if (aborted.lastOffset() < from) {
+                    continue;
+                }
                 if (aborted.firstOffset() < to) {
                     found.add(aborted);
                 }
                 if (aborted.lastStableOffset() >= to) {
                     return true;
                 }
-                i++;
             }
         }
         return false;
@@ -113,38 +139,37 @@ public final class TransactionIndex {
 
     /// All entries whose marker is before an offset.
     List<AbortedTransaction> endingBefore(long offset) throws IOException {
-        var count = firstEndingAt(offset, entries);
-        var all = new ArrayList<AbortedTransaction>();
-        while (all.size() < count) {
-            all.addAll(read(all.size(), count));
-        }
-        return all;
+        return endingBetween(0, offset);
     }
 
     /// All entries whose marker is not before an offset.
     List<AbortedTransaction> endingFrom(long offset) throws IOException {
-        var count = entries;
+        return endingBetween(offset, Long.MAX_VALUE);
+    }
+
+    private List<AbortedTransaction> endingBetween(long from, long to) throws IOException {
+        var known = checksums;
         var all = new ArrayList<AbortedTransaction>();
-        for (var i = firstEndingAt(offset, count); i < count; ) {
-            var some = read(i, count);
-            all.addAll(some);
-            i += some.size();
+        for (var block = blockOf(from, known); block < known.blocks(); block++) {
+            for (var aborted : read(block, known)) {
+                if (aborted.lastOffset() >= to) {
+                    return all;
+                }
+                if (aborted.lastOffset() >= from) {
+                    all.add(aborted);
+                }
+            }
         }
         return all;
     }
 
-    /// The first entry whose marker is not before an offset, by bisection.
-    private int firstEndingAt(long offset, int count) throws IOException {
-        if (count == 0) {
-            return 0;
-        }
-        var lastOffset = ByteBuffer.allocate(Long.BYTES);
+    /// The first block with a marker that is not before an offset, or the last block; by bisection.
+    private int blockOf(long offset, BlockChecksums known) throws IOException {
         var low = 0;
-        var high = count;
+        var high = known.blocks() - 1;
         while (low < high) {
             var middle = (low + high) >>> 1;
-            reader().read((long) middle * ENTRY_BYTES + LAST_OFFSET_AT, lastOffset.clear());
-            if (lastOffset.getLong(0) < offset) {
+            if (read(middle, known).getLast().lastOffset() < offset) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -153,22 +178,36 @@ public final class TransactionIndex {
         return low;
     }
 
-    /// Some entries from number `first` on, at least one.
-    private List<AbortedTransaction> read(int first, int count) throws IOException {
-        var bytes = ChunkPool.HEAP.take();
+    private List<AbortedTransaction> read(int block, BlockChecksums known) throws IOException {
+        var position = (long) block * BlockChecksums.BLOCK_BYTES;
+        var bytes = ByteBuffer.allocate(known.bytesOf(block));
         try {
-            bytes.limit(Math.min(CHUNK_BYTES, (count - first) * ENTRY_BYTES));
-            reader().read((long) first * ENTRY_BYTES, bytes);
-            bytes.flip();
-            var read = new ArrayList<AbortedTransaction>(bytes.remaining() / ENTRY_BYTES);
-            while (bytes.hasRemaining()) {
-                bytes.getShort();
-                read.add(new AbortedTransaction(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
-            }
-            return read;
-        } finally {
-            ChunkPool.HEAP.giveBack(bytes);
+            reader().read(position, bytes);
+        } catch (IOException e) {
+            throw unreadable(position, e);
         }
+        if (!known.fits(block, bytes.flip())) {
+            reject();
+            throw new CorruptLogException(file, position, "the entries are not those that were written");
+        }
+        return entriesIn(bytes);
+    }
+
+    private IOException unreadable(long position, IOException failure) {
+        if (failure instanceof SystemLimitException || failure instanceof ClosedChannelException) {
+            return failure;
+        }
+        reject();
+        return new UnreadableLogException(file, position, failure);
+    }
+
+    private static List<AbortedTransaction> entriesIn(ByteBuffer bytes) {
+        var all = new ArrayList<AbortedTransaction>(bytes.remaining() / ENTRY_BYTES);
+        while (bytes.hasRemaining()) {
+            bytes.getShort();
+            all.add(new AbortedTransaction(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
+        }
+        return all;
     }
 
     static void put(ByteBuffer target, AbortedTransaction aborted) {
@@ -221,7 +260,11 @@ public final class TransactionIndex {
     /// Opens what a reader may want, so that the name of the file can go.
     void openForReaders() throws IOException {
         if (!isEmpty()) {
-            reader().keepOpen();
+            try {
+                reader().keepOpen();
+            } catch (NoSuchFileException e) {
+                reject(); // The segment must be able to leave. Its readers validate whatever gets the name.
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes transaction indexes that cannot be right anew from the batches of their segments, when a log is opened.
+/// Makes transaction indexes that cannot be right anew from the batches of their segments. By the owner.
 final class TransactionIndexRepair {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionIndexRepair.class);
 
@@ -31,8 +32,41 @@ final class TransactionIndexRepair {
             var baseOffset = parts.get(i).segment().baseOffset();
             var found = indexed.contains(baseOffset) ? read(parts.get(i)) : Optional.of(List.<AbortedTransaction>of());
             var isWhole = found.isPresent() && !checksums.contradicts(baseOffset, found.get());
-            checksums.add(baseOffset, isWhole ? found.get() : rebuild(parts.subList(0, i + 1)));
+            var entries = isWhole ? found.get() : replace(baseOffset, replay(parts.subList(0, i + 1)));
+            checksums.add(baseOffset, entries);
+            if (!entries.isEmpty()) {
+                parts.get(i).segment().expectAborted(entries);
+            }
         }
+    }
+
+    /// Replaces the index of a segment in an open log. After a failed read or on a full disk it stays as it is.
+    ///
+    /// @param parts up to and with the segment
+    /// @throws IOException if a write failed
+    void rebuild(List<LogProducers.Part> parts) throws IOException {
+        var segment = parts.getLast().segment();
+        var baseOffset = segment.baseOffset();
+        List<AbortedTransaction> entries;
+        try {
+            entries = replay(parts);
+        } catch (IOException e) {
+            LOG.error("{}: no transaction index can be made: {}", segment.file(), e.getMessage());
+            return;
+        }
+        try {
+            replace(baseOffset, entries);
+        } catch (IOException e) {
+            if (!DiskFull.isCauseOf(e)) {
+                throw e;
+            }
+            var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
+            context.storage().delete(SmallFiles.temporary(file));
+            return;
+        }
+        segment.expectAborted(entries);
+        checksums.forget(baseOffset, baseOffset + 1);
+        checksums.add(baseOffset, entries);
     }
 
     /// Empty if the entries are impossible.
@@ -49,7 +83,7 @@ final class TransactionIndexRepair {
     }
 
     /// @param parts up to and with the segment
-    private List<AbortedTransaction> rebuild(List<LogProducers.Part> parts) throws IOException {
+    private List<AbortedTransaction> replay(List<LogProducers.Part> parts) throws IOException {
         var part = parts.getLast();
         var baseOffset = part.segment().baseOffset();
         LOG.warn(
@@ -60,21 +94,26 @@ final class TransactionIndexRepair {
                 parts.subList(0, parts.size() - 1),
                 parts.getFirst().segment().baseOffset(),
                 baseOffset);
-        var entries = LogProducers.replay(part, baseOffset, part.endOffset(), table);
-        replace(baseOffset, entries);
-        return entries;
+        // The replay goes by headers, and one wrong bit there would make aborted records visible.
+        try (var headers = new HeaderCursor(part.segment(), 0, part.endPosition(), part.endOffset())) {
+            while (headers.next()) {
+                headers.validateCrc();
+            }
+        }
+        return LogProducers.replay(part, baseOffset, part.endOffset(), table);
     }
 
     /// In one step (L7): without a checksum, a missing or shorter index would pass for a whole one.
-    private void replace(long baseOffset, List<AbortedTransaction> entries) throws IOException {
+    private List<AbortedTransaction> replace(long baseOffset, List<AbortedTransaction> entries) throws IOException {
         var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
         if (entries.isEmpty()) {
             context.storage().delete(file);
             context.storage().syncDirectory(context.directory());
-            return;
+            return entries;
         }
         var bytes = ByteBuffer.allocate(entries.size() * TransactionIndex.ENTRY_BYTES);
         entries.forEach(entry -> TransactionIndex.put(bytes, entry));
         SmallFiles.replace(context.storage(), file, bytes.flip());
+        return entries;
     }
 }

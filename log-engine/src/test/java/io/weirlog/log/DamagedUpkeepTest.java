@@ -51,7 +51,7 @@ class DamagedUpkeepTest {
     @ParameterizedTest
     @ValueSource(ints = {BatchFormat.LENGTH_AT, BatchFormat.MAX_TIMESTAMP_AT + 2})
     void aDamagedSegmentIsAsOldAsItsFile(int damagedByte, @TempDir Path directory) throws IOException {
-        try (var log = TestLogs.openUnsynced(directory, CONFIG)) {
+        try (var log = TestLogs.open(directory, CONFIG)) {
             append(log, 1);
             log.roll();
         }
@@ -60,7 +60,7 @@ class DamagedUpkeepTest {
         bytes[damagedByte] ^= 1;
         Files.write(file, bytes);
         Files.setLastModifiedTime(file, FileTime.fromMillis(TestLogs.NOW));
-        try (var log = TestLogs.openUnsynced(directory, CONFIG)) {
+        try (var log = TestLogs.open(directory, CONFIG)) {
             append(log, 1);
             assertEquals(0, log.applyRetention(TestLogs.NOW + 1, new Offset(1)).segments());
             assertEquals(
@@ -68,6 +68,21 @@ class DamagedUpkeepTest {
                     log.applyRetention(TestLogs.NOW + RETENTION_MILLIS + 1, new Offset(1))
                             .segments());
             append(log, 1);
+        }
+    }
+
+    @Test
+    void aLostSegmentIsAsOldAsTheNextOne(@TempDir Path directory) throws IOException {
+        try (var log = TestLogs.open(directory, CONFIG)) {
+            append(log, 1);
+            log.roll();
+            append(log, 1);
+        }
+        try (var log = TestLogs.open(directory, CONFIG)) {
+            Files.delete(LogFileNames.segmentFile(directory, 0, LogFileNames.LOG));
+            assertEquals(0, log.applyRetention(TestLogs.NOW + 1, new Offset(1)).segments());
+            var late = TestLogs.NOW + RETENTION_MILLIS + 1_000;
+            assertEquals(1, log.applyRetention(late, new Offset(1)).segments());
         }
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P3: aborted records stay aborted if a transaction index is lost or damaged while the log is closed.
+/// P3: aborted records stay aborted if a transaction index is lost or damaged.
 class LostTransactionIndexTest {
     private static final long SECOND_BASE = 5;
     /// Neighbouring seeds would begin with the same random choices.
@@ -177,6 +178,53 @@ class LostTransactionIndexTest {
             var flipped = disk.recoverAs(LossMode.ALL_KEPT, 1);
             flipped.flipBit(index(0), bit);
             assertRebuilt(flipped, whole);
+        }
+    }
+
+    /// The log has written the index itself, has opened it after a clean stop, or has scanned its segment.
+    @ParameterizedTest
+    @ValueSource(strings = {"written", "opened", "scanned"})
+    void anOpenLogRefusesADamagedIndexUntilRetentionHasRebuiltIt(String origin) throws IOException {
+        var disk = origin.equals("written") ? new FaultyStorage(1) : crashWithTwoSegments();
+        if (origin.equals("opened")) {
+            open(disk).close();
+        }
+        try (var log = open(disk)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            if (origin.equals("written")) {
+                writeTwoSegments(log);
+            }
+            for (var baseOffset : List.of(0L, SECOND_BASE)) {
+                var whole = disk.content(index(baseOffset));
+                disk.flipBit(index(baseOffset), 9 * Byte.SIZE + 3); // In the producer id.
+                assertThrows(CorruptLogException.class, () -> abortedProducers(log));
+                log.applyRetention(TestLogs.NOW, Offset.ZERO);
+                assertArrayEquals(whole, disk.content(index(baseOffset)));
+            }
+            write(log, 5);
+            abort(log, 5);
+            assertEquals(List.of(1L, 2L, 3L, 4L, 5L), abortedProducers(log));
+        }
+        var renames = disk.faults().calls(Operation.RENAME);
+        open(disk).close();
+        assertEquals(renames, disk.faults().calls(Operation.RENAME), "the stored checksums fit");
+    }
+
+    @Test
+    void anIndexOfSeveralBlocksFindsEachTransaction() throws IOException {
+        try (var log = open(new FaultyStorage(1))) {
+            log.beginEpoch(TestLogs.EPOCH);
+            for (var producer = 0; producer < 360; producer++) {
+                write(log, producer);
+                abort(log, producer);
+            }
+            for (var offset = 0L; offset < log.logEndOffset().value(); offset++) {
+                var found = log.abortedTransactions(new Offset(offset), new Offset(offset + 1));
+                assertEquals(
+                        List.of(offset / 2),
+                        found.stream().map(AbortedTransaction::producerId).toList());
+            }
+            assertEquals(360, abortedProducers(log).size());
         }
     }
 
