@@ -57,7 +57,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             ReplicationClock clock,
             Execution execution,
             DelayedTasks later) {
-        this.shortfalls = new Shortfalls(self, disk);
+        this.shortfalls = new Shortfalls(self, disk.storage(), disk.directories(), disk.watermarks());
         this.storage = disk.storage();
         this.directories = disk.directories();
         this.failures = disk.failures();

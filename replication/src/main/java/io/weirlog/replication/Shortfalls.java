@@ -17,11 +17,11 @@ final class Shortfalls {
     private final DataDirectories directories;
     private final KnownWatermarks watermarks;
 
-    Shortfalls(BrokerId self, PartitionLogs.Disk disk) {
+    Shortfalls(BrokerId self, Storage storage, DataDirectories directories, KnownWatermarks watermarks) {
         this.self = self;
-        this.storage = disk.storage();
-        this.directories = disk.directories();
-        this.watermarks = disk.watermarks();
+        this.storage = storage;
+        this.directories = directories;
+        this.watermarks = watermarks;
     }
 
     /// Before the log is opened, because opening creates it: the next start would take it for an empty log.
