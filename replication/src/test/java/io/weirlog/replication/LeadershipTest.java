@@ -39,8 +39,9 @@ class LeadershipTest extends ThreeBrokers {
         start(LogConfig.defaults(), 2);
         withoutController.addAll(ALL);
         assertTrue(leads(ONE, 0, PATIENCE));
-        transport(THREE).cut(ONE);
+        // In the other order the follower can connect again in between.
         reachable.remove(ONE);
+        transport(THREE).cut(ONE);
         assertFalse(leads(ONE, 0, Duration.ofMillis(700)));
         assertEquals(ALL, controller().current().metadata().inSync());
         withoutController.clear();
