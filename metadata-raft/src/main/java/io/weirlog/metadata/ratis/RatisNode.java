@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.io.CorruptedFileException;
@@ -43,6 +44,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
@@ -337,15 +339,17 @@ public final class RatisNode implements AutoCloseable {
                 : new Submission.NotAppended(String.valueOf(cause));
     }
 
-    /// Stops this member. That takes up to a second, by which Ratis' log writer looks whether it should stop;
-    /// it returns in time even if Ratis does not.
+    /// Stops this member. It returns in time even if Ratis does not.
     @Override
     public void close() {
         machine.expectClose();
         checks.close();
+        var division = division();
+        BooleanSupplier logIsClosed =
+                () -> division.filter(RatisNode::hasClosedLog).isPresent();
         var closer = Thread.ofPlatform().daemon().name("metadata-quorum-close").start(this::closeServer);
         try {
-            if (!closer.join(CLOSE_WAIT_MAX)) {
+            if (!machine.logWriter().awaitClose(closer, logIsClosed, CLOSE_WAIT_MAX)) {
                 LOG.warn("the metadata quorum member {} did not stop within {}", config.nodeId(), CLOSE_WAIT_MAX);
             }
         } catch (InterruptedException e) {
@@ -353,9 +357,25 @@ public final class RatisNode implements AutoCloseable {
         }
     }
 
+    /// Returns nothing if the start failed before the log was open.
+    private Optional<RaftServer.Division> division() {
+        try {
+            return Optional.of(server.getDivision(group.getGroupId()))
+                    .filter(division -> division.getRaftLog() != null);
+        } catch (IOException | RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasClosedLog(RaftServer.Division division) {
+        return division.getRaftLog() instanceof RaftLogBase log && !log.isOpened();
+    }
+
     private void closeServer() {
         connections.close();
         try {
+            // The server would close it on another thread, whose waiting for the log's writer could not be seen.
+            division().ifPresent(RaftServer.Division::close);
             server.close();
         } catch (IOException | RuntimeException e) {
             LOG.warn("the metadata quorum member {} did not stop cleanly", config.nodeId(), e);

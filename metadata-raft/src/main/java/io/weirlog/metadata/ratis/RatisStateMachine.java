@@ -53,6 +53,8 @@ final class RatisStateMachine extends BaseStateMachine {
     /// Notices come on several threads; see [#tellRole].
     private final ReentrantLock roleLock = new ReentrantLock();
 
+    private final LogWriter logWriter = new LogWriter();
+
     private volatile boolean closeExpected;
     /// Written by the applying thread only.
     private volatile MetadataState state = MetadataState.EMPTY;
@@ -74,6 +76,16 @@ final class RatisStateMachine extends BaseStateMachine {
 
     Optional<SnapshotFile> snapshotFile() {
         return Optional.ofNullable(snapshotFile);
+    }
+
+    LogWriter logWriter() {
+        return logWriter;
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long logIndex) {
+        logWriter.noteCurrentThread();
+        return CompletableFuture.completedFuture(null);
     }
 
     /// From now on a close is no failure.
