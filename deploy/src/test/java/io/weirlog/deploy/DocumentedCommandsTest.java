@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @Tag("side-by-side")
 @Order(1)
+@Tag("long")
 class DocumentedCommandsTest {
     /// Commands that this node cannot answer.
     private record Elsewhere(String pattern, String reason) implements Predicate<String> {

@@ -45,6 +45,7 @@ class JsonLogsTest {
     }
 
     @Test
+    @Tag("long")
     void everyLineIsAnEventOfTheNode() throws Exception {
         try (var node = node("slow.request.ms=1")) {
             node.line(JsonLogs.saysReady());

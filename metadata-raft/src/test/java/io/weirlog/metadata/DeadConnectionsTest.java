@@ -76,6 +76,7 @@ class DeadConnectionsTest {
     /// Two that start at the same time may get each other's addresses, and who knows the former ones finds the
     /// wrong one.
     @Test
+    @Tag("long")
     void aVoterIsFoundThoughAnotherOneHasItsFormerAddress() throws Exception {
         try (var cluster = cluster()) {
             var third = proxies.get(2);

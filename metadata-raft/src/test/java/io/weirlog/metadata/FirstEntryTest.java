@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ class FirstEntryTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void theWinnerOfAForgottenFirstElectionFollowsTheNextOne() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, TUNING)) {
             for (int id = 1; id <= 3; id++) {

@@ -141,6 +141,7 @@ class MembershipTest {
 
     /// The procedure of docs/controllers.md.
     @Test
+    @Tag("long")
     void aWipedVoterComesBackUnderItsOwnIdOnceItWasRemoved() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumClusterTest.SMALL).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));

@@ -110,6 +110,7 @@ class QuorumClusterTest {
     }
 
     @Test
+    @Tag("long")
     void fiveVotersOutliveTwo() throws Exception {
         try (var cluster = new QuorumCluster(directory, 5, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3, 4, 5)) {
             cluster.propose(Commands.register(1));

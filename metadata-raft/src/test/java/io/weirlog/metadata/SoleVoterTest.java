@@ -86,6 +86,7 @@ class SoleVoterTest {
 
     /// The other one was lost while it was being removed: its word is still needed for that.
     @Test
+    @Tag("long")
     void aRemovalThatWasNotFinishedDoesNotCountAsOne() throws Exception {
         try (var cluster = new QuorumCluster(directory, 2, QuorumConfig.Tuning.DEFAULT).startAll(1, 2)) {
             cluster.propose(Commands.register(1));

@@ -129,6 +129,7 @@ class GroupConsumerClusterTest {
 
     /// A broker that stops lets its members commit and go: nothing comes twice.
     @Test
+    @Tag("long")
     void aBrokerThatStopsIsLeftWithEverythingCommitted() throws Exception {
         try (var client = WeirlogClient.connect(nodes.clientAddresses());
                 var writing = WeirlogClient.connect(

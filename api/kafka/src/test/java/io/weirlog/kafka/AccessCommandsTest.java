@@ -98,6 +98,7 @@ class AccessCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void setAndShowQuotas() throws Exception {
         users("--alter", "--add-config", "producer_byte_rate=1000000");
         var described = users("--describe");

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,7 @@ class BadFollowerTest {
     }
 
     @Test
+    @Tag("long")
     void badStreamsAreRefusedAndCountedAndThePartitionGoesOn() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.HTTP_PORT, "0")) {
             cluster.start(1, 2);

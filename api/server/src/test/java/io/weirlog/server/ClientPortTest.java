@@ -39,6 +39,7 @@ import javax.net.SocketFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +153,7 @@ class ClientPortTest {
     }
 
     @Test
+    @Tag("long")
     void itIsSecuredLikeTheOther(@TempDir Path folder) throws Exception {
         var authority = TestAuthority.in(folder);
         var node = authority.node();

@@ -173,6 +173,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void leadershipsComeBackToABrokerThatWasAway() throws Exception {
         try (var cluster =
                 new TestCluster(folder, 3, 3).with(ConfigKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS, "1")) {

@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +134,7 @@ class ConnectionLimitTest {
     }
 
     @Test
+    @Tag("long")
     void connectionsThatSayNothingCountAndDoNotStay() throws Exception {
         cluster.start(1);
         var first = socket();

@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -161,6 +162,7 @@ class GroupsTest {
     }
 
     @Test
+    @Tag("long")
     void committedOffsetsSurviveTheCoordinator() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             var member = settled(List.of(new Member(cluster.node(1)))).getFirst();

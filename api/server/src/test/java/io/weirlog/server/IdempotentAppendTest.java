@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -107,6 +108,7 @@ class IdempotentAppendTest {
     }
 
     @Test
+    @Tag("long")
     void noIdIsGivenTwice() {
         var ids = new HashSet<Long>();
         IntStream.range(0, PRODUCERS).parallel().mapToObj(_ -> newId()).toList().forEach(id -> {

@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -230,6 +231,7 @@ class LostMarkerTest {
     }
 
     @Test
+    @Tag("long")
     void aForgottenIdIsNoObstacleButASilentCoordinatorIs() throws NodeStartException {
         var lost = billing();
         assertTrue(append(lost, "lost").hasAppended());

@@ -67,6 +67,7 @@ class QuorumGuardsTest {
 
     /// Fewer controllers, and more again later: the folder of the former time is no obstacle.
     @Test
+    @Tag("long")
     void aRemovedControllerBecomesOneAgain() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);

@@ -119,6 +119,7 @@ class EmbeddedBrokerTest {
     }
 
     @Test
+    @Tag("long")
     void givesBackThreadsAndFolderWhetherItStartsOrNot() throws Exception {
         // Libraries start threads that they share among all brokers of a process.
         useABroker();

@@ -38,6 +38,7 @@ class LoadTest {
     }
 
     @Test
+    @Tag("long")
     void aSmallRunOfClientsEndsWell() {
         var exitCode = new CommandLine(new Clients())
                 .setCaseInsensitiveEnumValuesAllowed(true)

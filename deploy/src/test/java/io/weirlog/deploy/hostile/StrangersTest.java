@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// With `auth.mode=on`, requests without credentials at all ports for clients: none is served but the status that
 /// probes ask for, and the exchange that logs in.
 @Tag("side-by-side")
+@Tag("long")
 class StrangersTest {
     /// A million by hand: `-Dweirlog.strangers.requests=1000000`.
     private static final int REQUESTS = Integer.getInteger("weirlog.strangers.requests", 4_000);
