@@ -82,6 +82,6 @@ final class TransactionApis {
                         0,
                         DescribeTransactionsRequestData.class,
                         descriptions::describe),
-                ServedApi.of(ApiKeys.LIST_TRANSACTIONS, 0, 1, ListTransactionsRequestData.class, descriptions::list));
+                ServedApi.of(ApiKeys.LIST_TRANSACTIONS, 0, 2, ListTransactionsRequestData.class, descriptions::list));
     }
 }

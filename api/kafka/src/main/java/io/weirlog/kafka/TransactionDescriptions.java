@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicationClock;
+import io.weirlog.server.group.core.TopicPattern;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.server.transaction.core.Phase;
 import io.weirlog.server.transaction.core.TransactionConfig;
@@ -13,17 +14,20 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Lists and describes the transactions that this broker coordinates. Clients ask every broker, and merge the lists.
 final class TransactionDescriptions {
     private static final TransactionErrors.Words WORDS = new TransactionErrors.Words(true, true);
     private static final long NONE = -1;
+    private static final int PATTERN_CHARS_MAX = 4 * TransactionConfig.ID_CHARS_MAX;
 
     private final TopicLookup topics;
     private final TransactionCalls calls;
@@ -72,13 +76,14 @@ final class TransactionDescriptions {
     }
 
     CompletableFuture<Reply> list(ListTransactionsRequestData request, RequestContext context) {
+        var named = idFilter(request.transactionalIdPattern());
         return calls.list(TransactionConfig.LISTED_IDS_MAX).thenApply(found -> {
             var answer = new ListTransactionsResponseData();
             request.stateFilters().stream()
                     .filter(name -> State.named(name).isEmpty())
                     .forEach(answer.unknownStateFilters()::add);
             found.stream()
-                    .filter(one -> isWanted(one, request))
+                    .filter(one -> isWanted(one, request) && named.test(one.id().value()))
                     .forEach(one -> answer.transactionStates()
                             .add(new ListTransactionsResponseData.TransactionState()
                                     .setTransactionalId(one.id().value())
@@ -86,6 +91,17 @@ final class TransactionDescriptions {
                                     .setTransactionState(State.of(one.state()).text)));
             return Reply.of(answer);
         });
+    }
+
+    /// A pattern must match the whole id. None, or an empty one, passes all.
+    private static Predicate<String> idFilter(@Nullable String pattern) {
+        if (pattern == null || pattern.isEmpty()) {
+            return _ -> true;
+        }
+        TopicPattern.problem(pattern, PATTERN_CHARS_MAX).ifPresent(problem -> {
+            throw Errors.INVALID_REGULAR_EXPRESSION.exception(problem);
+        });
+        return TopicPattern.compile(pattern)::matches;
     }
 
     private boolean isWanted(TransactionReply.Summary one, ListTransactionsRequestData request) {

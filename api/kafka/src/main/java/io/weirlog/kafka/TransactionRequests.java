@@ -63,7 +63,8 @@ final class TransactionRequests {
                 request.transactionTimeoutMs(),
                 owner,
                 // The same for each time that it is sent.
-                owner.map(known -> new UUID(known.id(), known.epoch())));
+                owner.map(known -> new UUID(known.id(), known.epoch())),
+                END_MILLIS_MAX);
         var words = new TransactionErrors.Words(context.version() >= 4, false);
         return calls.ask(request.transactionalId(), init, words).thenApply(reply -> {
             var producer = ((TransactionReply.Initialized) reply).producer();
@@ -165,8 +166,9 @@ final class TransactionRequests {
                 0);
         return calls.ask(request.transactionalId(), end, words).thenApply(reply -> {
             var next = ((TransactionReply.Ended) reply).next();
-            if (!epochRises && !next.equals(producer)) {
-                // It was aborted for its timeout, and the client has no way to hear of its next epoch.
+            if (!epochRises && !request.committed() && !next.equals(producer)) {
+                // The abort has raised the epoch, and the client has no way to hear of it. A commit that is
+                // repeated in an older version stays a success: the program must not write the records again.
                 throw TransactionErrors.fenced(words).exception();
             }
             return Reply.of(new EndTxnResponseData().setProducerId(next.id()).setProducerEpoch(next.epoch()));

@@ -50,7 +50,7 @@ final class TransactionSamples {
     }
 
     /// Looks for the coordinator, as clients do, and begins a producer.
-    private static InitProducerIdResponseData begin(Wire client, String id) throws IOException {
+    static InitProducerIdResponseData begin(Wire client, String id) throws IOException {
         var lookup = new FindCoordinatorRequestData()
                 .setKeyType(CoordinatorType.TRANSACTION.id())
                 .setCoordinatorKeys(List.of(id));

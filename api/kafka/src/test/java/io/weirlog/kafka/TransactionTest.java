@@ -1,11 +1,15 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +22,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.EndTxnResponse;
+import org.apache.kafka.common.requests.ListTransactionsResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -115,6 +126,55 @@ class TransactionTest {
             }
             assertThrows(ProducerFencedException.class, first::commitTransaction);
             assertEquals(List.of("of the second", "of the second"), values(KafkaClients.poll(reader, 2)));
+        }
+    }
+
+    /// Flink resumes a transaction in a producer that may speak another version than the one that committed.
+    @Test
+    void aCommitCanBeRepeatedInAnOlderVersion() throws IOException {
+        var id = SHARED.name("resumed");
+        try (var client = Wire.to(node)) {
+            var producer = TransactionSamples.begin(client, id);
+            var commit = new EndTxnRequestData()
+                    .setTransactionalId(id)
+                    .setProducerId(producer.producerId())
+                    .setProducerEpoch(producer.producerEpoch())
+                    .setCommitted(true);
+            for (var version = 5; version >= 0; version--) {
+                assertEquals(Errors.NONE, ((EndTxnResponse) client.ask(ApiKeys.END_TXN, version, commit)).error());
+            }
+        }
+    }
+
+    @Test
+    void transactionsAreListedByPattern() throws IOException {
+        var prefix = SHARED.name("listed");
+        try (var client = Wire.to(node)) {
+            for (var id : List.of("-1", "-2", "-1x")) {
+                var _ = TransactionSamples.begin(client, prefix + id);
+            }
+            await(() -> listed(client, "").errorCode() == Errors.NONE.code());
+            assertTrue(listed(client, "").transactionStates().size() >= 3);
+            assertEquals(
+                    List.of(prefix + "-1", prefix + "-2"),
+                    listed(client, prefix + "-\\d").transactionStates().stream()
+                            .map(one -> one.transactionalId())
+                            .sorted()
+                            .toList());
+            for (var wrong : List.of("(", "((a{1000}){1000}){1000}")) {
+                assertEquals(
+                        Errors.INVALID_REGULAR_EXPRESSION.code(),
+                        listed(client, wrong).errorCode());
+            }
+        }
+    }
+
+    private static ListTransactionsResponseData listed(Wire client, String pattern) {
+        var request = new ListTransactionsRequestData().setTransactionalIdPattern(pattern);
+        try {
+            return ((ListTransactionsResponse) client.ask(ApiKeys.LIST_TRANSACTIONS, 2, request)).data();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -59,7 +59,8 @@ final class SimTransactionalProcess {
                 new TransactionalId(owner.id),
                 owner.timeoutMillis,
                 former,
-                Optional.of(new UUID(random.nextLong(), random.nextLong())));
+                Optional.of(new UUID(random.nextLong(), random.nextLong())),
+                0);
         new SimCoordinatorStep<>(owner, request, TransactionReply.Initialized.class, SimStep.GIVE_UP_MICROS) {
             @Override
             boolean comesAgain() {

@@ -104,10 +104,22 @@ public final class CoordinatorApi extends TransactionTranslation {
     private static WriteMarkersResponse response(List<MarkerOutcome> outcomes) {
         var response = WriteMarkersResponse.newBuilder();
         for (var outcome : outcomes) {
-            var isFinal = LocalMarkers.isFinal(outcome);
-            response.addResults(
-                    MarkerResult.newBuilder().setWritten(isFinal).setMessage(isFinal ? "" : outcome.toString()));
+            response.addResults(MarkerResult.newBuilder()
+                    .setWritten(LocalMarkers.isFinal(outcome))
+                    .setMessage(whyNot(outcome)));
         }
         return response.build();
+    }
+
+    private static String whyNot(MarkerOutcome outcome) {
+        return switch (outcome) {
+            case MarkerOutcome.Written _,
+                    MarkerOutcome.AlreadyWritten _,
+                    MarkerOutcome.Late _,
+                    MarkerOutcome.CoordinatorFenced _ -> "";
+            case MarkerOutcome.NotLeader _ -> "the broker does not lead the partition";
+            case MarkerOutcome.Unknown _ -> "the replicas have not confirmed the marker in time";
+            case MarkerOutcome.Failed(var why) -> why;
+        };
     }
 }

@@ -20,6 +20,11 @@ interface MarkerLeaders {
 
     Place place(TopicPartition partition);
 
+    /// Names the partition in a log line.
+    default String name(TopicPartition partition) {
+        return "partition " + partition;
+    }
+
     /// Tells of each marker, in their order, whether its partition has it for good. May fail.
     CompletableFuture<List<Boolean>> write(BrokerId leader, List<PartitionMarker> markers);
 }

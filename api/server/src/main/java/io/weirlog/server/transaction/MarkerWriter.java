@@ -1,20 +1,24 @@
 package io.weirlog.server.transaction;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker;
 import io.weirlog.server.coordinator.Answer;
+import io.weirlog.server.relay.Relay;
 import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +36,8 @@ final class MarkerWriter {
     static final int MARKERS_MAX = 1_000;
     private static final long RETRY_MILLIS_MIN = 20;
     private static final long RETRY_MILLIS_MAX = 1_000;
+    /// After so many attempts the coordinator learns which partitions lack the marker.
+    private static final int ATTEMPTS_OVERDUE = 3;
     /// After so many attempts somebody should hear of it.
     private static final int ATTEMPTS_QUIET = 10;
 
@@ -71,7 +77,36 @@ final class MarkerWriter {
         }
 
         /// A transaction that ends, until all of its partitions know.
-        private record Ending(TransactionReply.Ending what, AtomicInteger left) {}
+        private static final class Ending {
+            private final TransactionReply.Ending what;
+            /// The partitions that lack the marker. Guarded by this ending, as is `reported`.
+            private final NavigableSet<TopicPartition> left;
+            /// How many were left when the coordinator last heard of them.
+            private int reported;
+
+            Ending(TransactionReply.Ending what) {
+                this.what = what;
+                this.left = new TreeSet<>(what.partitions());
+            }
+
+            /// Returns whether this was the last one.
+            synchronized boolean written(TopicPartition partition) {
+                return left.remove(partition) && left.isEmpty();
+            }
+
+            /// Empty if the coordinator knows what is left.
+            synchronized Optional<TransactionRequest> report() {
+                if (left.size() == reported) {
+                    return Optional.empty();
+                }
+                reported = left.size();
+                return Optional.of(new TransactionRequest.MarkersOverdue(what.id(), what.end(), new TreeSet<>(left)));
+            }
+
+            synchronized void reportRefused() {
+                reported = 0;
+            }
+        }
 
         private record Pending(Ending ending, PartitionMarker marker) {}
 
@@ -95,7 +130,7 @@ final class MarkerWriter {
         private static List<Pending> pending(TransactionReply.Ending what) {
             var end = what.end();
             var marker = new TransactionMarker(end.producer().id(), end.markerEpoch(), end.outcome(), end.number());
-            var ending = new Ending(what, new AtomicInteger(what.partitions().size()));
+            var ending = new Ending(what);
             return what.partitions().stream()
                     .map(partition -> new Pending(ending, new PartitionMarker(partition, marker, end.epochRises())))
                     .toList();
@@ -117,7 +152,7 @@ final class MarkerWriter {
                     case MarkerLeaders.Place.Gone() -> written(one);
                 }
             }
-            again(homeless, attempt);
+            again(homeless, attempt, "it has no leader");
             byLeader.forEach((leader, some) -> {
                 for (int from = 0; from < some.size(); from += MARKERS_MAX) {
                     write(leader, some.subList(from, Math.min(some.size(), from + MARKERS_MAX)), attempt);
@@ -127,11 +162,16 @@ final class MarkerWriter {
 
         private void write(BrokerId leader, List<Pending> some, int attempt) {
             var _ = leaders.write(leader, some.stream().map(Pending::marker).toList())
-                    .whenCompleteAsync((results, failure) -> answered(some, attempt, results, failure), executor);
+                    .whenCompleteAsync(
+                            (results, failure) -> answered(leader, some, attempt, results, failure), executor);
         }
 
         private void answered(
-                List<Pending> some, int attempt, @Nullable List<Boolean> results, @Nullable Throwable failure) {
+                BrokerId leader,
+                List<Pending> some,
+                int attempt,
+                @Nullable List<Boolean> results,
+                @Nullable Throwable failure) {
             List<Pending> left = new ArrayList<>();
             for (int i = 0; i < some.size(); i++) {
                 if (failure == null && results != null && i < results.size() && results.get(i)) {
@@ -140,27 +180,47 @@ final class MarkerWriter {
                     left.add(some.get(i));
                 }
             }
-            if (!left.isEmpty() && attempt == ATTEMPTS_QUIET) {
-                LOG.warn(
-                        "{} transaction markers cannot be written yet, the first of them in {}: readers of committed"
-                                + " records wait there",
-                        left.size(),
-                        left.getFirst().marker().partition(),
-                        failure);
-            }
-            again(left, attempt);
+            again(
+                    left,
+                    attempt,
+                    failure == null
+                            ? "broker " + leader + ", its leader, cannot commit them"
+                            : Relay.problem(leader, failure).getMessage());
         }
 
-        private void again(List<Pending> left, int attempt) {
-            if (!left.isEmpty() && !over) {
-                var doublings = Math.min(attempt - 1, 10);
-                after(Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS_MIN << doublings), () -> send(left, attempt + 1));
+        /// @param why the first of them is not written
+        private void again(List<Pending> left, int attempt, String why) {
+            if (left.isEmpty() || over) {
+                return;
             }
+            if (attempt >= ATTEMPTS_OVERDUE) {
+                left.forEach(one -> report(one.ending()));
+            }
+            if (attempt == ATTEMPTS_QUIET) {
+                LOG.warn(
+                        "{} transaction markers cannot be written yet, so readers of committed records wait. The first"
+                                + " is for {}: {}",
+                        left.size(),
+                        leaders.name(left.getFirst().marker().partition()),
+                        why);
+            }
+            var doublings = Math.min(attempt - 1, 10);
+            after(Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS_MIN << doublings), () -> send(left, attempt + 1));
+        }
+
+        private void report(Ending ending) {
+            ending.report().ifPresent(report -> {
+                var _ = coordinator.apply(report).thenAccept(answer -> {
+                    if (answer instanceof Answer.Given<TransactionReply>(TransactionReply.Refused _)) {
+                        ending.reportRefused();
+                    }
+                });
+            });
         }
 
         private void written(Pending one) {
-            if (one.ending().left().decrementAndGet() == 0) {
-                finish(one.ending().what());
+            if (one.ending().written(one.marker().partition())) {
+                finish(one.ending().what);
             }
         }
 

@@ -42,6 +42,11 @@ final class RelayedMarkers implements MarkerLeaders {
         return place(partition, topics.image());
     }
 
+    @Override
+    public String name(TopicPartition partition) {
+        return Descriptions.name(partition, topics.image());
+    }
+
     static Place place(TopicPartition partition, MetadataImage image) {
         return image.partition(partition).map(RelayedMarkers::place).orElseGet(Place.Gone::new);
     }

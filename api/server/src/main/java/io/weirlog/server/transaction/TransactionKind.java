@@ -68,7 +68,7 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
     public TransactionReply busy(int requestsMax) {
         return refused(
                 RefusalReason.BUSY,
-                "the transaction's coordinator has " + requestsMax + " requests under way: try again later");
+                "the transaction's coordinator has " + requestsMax + " requests in flight: try again later");
     }
 
     @Override
@@ -91,6 +91,8 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
             // Whoever writes the markers does not ask twice.
             case TransactionRequest.TakeEndings _,
                     TransactionRequest.MarkersWritten _,
+                    TransactionRequest.MarkersOverdue _,
+                    TransactionRequest.FindWrite _,
                     TransactionRequest.Describe _,
                     TransactionRequest.ListIds _ -> false;
         };

@@ -46,6 +46,11 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
                             .filter(own -> own.id().equals(partition.topicId()))
                             .isEmpty();
         }
+
+        @Override
+        public String name(TopicPartition partition) {
+            return Descriptions.name(partition, image);
+        }
     }
 
     @Override

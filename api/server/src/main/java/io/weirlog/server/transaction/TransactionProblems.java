@@ -9,10 +9,16 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// What clients are told when a coordinator of transactions refuses something.
 public final class TransactionProblems {
     private static final long RETRY_MILLIS = 50;
+    private static final Set<ErrorReason> ATTEMPT_ENDED = Set.of(
+            ErrorReason.ERROR_REASON_PRODUCER_FENCED,
+            ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
+            ErrorReason.ERROR_REASON_TRANSACTION_ABORTED,
+            ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID);
 
     private TransactionProblems() {}
 
@@ -116,6 +122,48 @@ public final class TransactionProblems {
                 ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
                 "partition %d of topic '%s' has not confirmed the abort: see 'weirlog explain partition', and try again"
                         .formatted(partition, topic)));
+    }
+
+    static Problem tooFewInSync(String topic, int partition, int inSync, int needed) {
+        return ServerProblems.retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
+                "partition %d of topic '%s' has %d of the %d replicas in sync that it needs: try again later"
+                        .formatted(partition, topic, inSync, needed),
+                Map.of(
+                        "topic", topic,
+                        "partition", Integer.toString(partition),
+                        "in_sync_replicas", Integer.toString(inSync),
+                        "min_insync_replicas", Integer.toString(needed))));
+    }
+
+    /// Whether the problem says that the coordinator has ended this attempt at a Write.
+    static boolean endsAttempt(Problem problem) {
+        return ATTEMPT_ENDED.contains(problem.getReason());
+    }
+
+    /// Another attempt may have committed, so this must not say that nothing was written.
+    static Problem attemptAborted() {
+        return ServerProblems.retryable(Problems.problem(
+                Status.Code.ABORTED,
+                ErrorReason.ERROR_REASON_TRANSACTION_ABORTED,
+                "this attempt was aborted, because another attempt at the same request has taken over or it took too"
+                        + " long: send it again under the same request_id"));
+    }
+
+    static Problem commitUnknown(Problem cause) {
+        return ServerProblems.retryable(Problems.problem(
+                Status.Code.DEADLINE_EXCEEDED,
+                ErrorReason.ERROR_REASON_TIMED_OUT,
+                "it is not known yet whether the request was written (" + cause.getMessage()
+                        + "): send it again under the same request_id"));
+    }
+
+    static Problem clientGone() {
+        return Problems.problem(
+                Status.Code.CANCELLED,
+                ErrorReason.ERROR_REASON_UNSPECIFIED,
+                "this attempt was given up: the client has gone before the end");
     }
 
     /// Older nodes of the cluster would not know what to do.

@@ -36,6 +36,9 @@ import java.util.function.Function;
 
 /// The RPCs that a transaction's coordinator answers.
 final class TransactionRpcs {
+    /// How long a coordinator holds a new producer back for the markers of the one before. Then it is asked again.
+    private static final long MARKERS_WAIT_MILLIS = 1_000;
+
     static final CoordinatorCall<
                     InitTransactionsRequest, InitTransactionsResponse, TransactionRequest, TransactionReply>
             INIT = call(
@@ -156,7 +159,8 @@ final class TransactionRpcs {
                         new TransactionalId(request.getTransactionalId()),
                         request.hasTimeout() ? millis(request.getTimeout()) : TransactionConfig.TIMEOUT_MILLIS_DEFAULT,
                         Optional.empty(),
-                        id));
+                        id,
+                        MARKERS_WAIT_MILLIS));
     }
 
     private static Read<TransactionRequest> end(EndTransactionRequest request) {
@@ -199,14 +203,19 @@ final class TransactionRpcs {
     private static Read<TransactionRequest> begin(BeginWriteRequest request) {
         var id = Ids.uuid(request.getRequestId());
         var partitions = Messages.partitions(request.getPartitionsList());
-        return id.isEmpty() || partitions.isEmpty()
-                ? wrong("a request id or a partition that cannot be")
-                : new Read.Request<>(new TransactionRequest.BeginWrite(
-                        writer(request),
-                        new WriteKey(id.get(), request.getContentHash()),
-                        request.getTimeoutMillis(),
-                        partitions.get(),
-                        request.getWaitMillisMax()));
+        if (id.isEmpty() || partitions.isEmpty()) {
+            return wrong("a request id or a partition that cannot be");
+        }
+        var write = new WriteKey(id.get(), request.getContentHash());
+        return new Read.Request<>(
+                request.getFindOnly()
+                        ? new TransactionRequest.FindWrite(write)
+                        : new TransactionRequest.BeginWrite(
+                                writer(request),
+                                write,
+                                request.getTimeoutMillis(),
+                                partitions.get(),
+                                request.getWaitMillisMax()));
     }
 
     private static BeginWriteResponse begun(TransactionReply reply) {
@@ -215,6 +224,9 @@ final class TransactionRpcs {
                     .setDone(WriteDone.newBuilder()
                             .addAllParts(records.stream().map(Messages::written).toList()))
                     .build();
+        }
+        if (reply instanceof TransactionReply.Done) {
+            return BeginWriteResponse.getDefaultInstance();
         }
         var begun = as(TransactionReply.WriteBegun.class, reply);
         return BeginWriteResponse.newBuilder()

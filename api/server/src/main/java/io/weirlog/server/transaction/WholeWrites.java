@@ -3,15 +3,17 @@ package io.weirlog.server.transaction;
 import com.google.protobuf.Duration;
 import io.grpc.Context;
 import io.grpc.Status;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.BeginWriteRequest;
 import io.weirlog.internal.v1.CommitWriteRequest;
 import io.weirlog.internal.v1.WriteBegun;
 import io.weirlog.internal.v1.WriteDone;
 import io.weirlog.server.coordinator.CoordinatorCalls;
+import io.weirlog.server.group.OffsetsTopic;
+import io.weirlog.server.group.core.GroupId;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.request.Origin;
-import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
@@ -22,19 +24,19 @@ import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.EndTransactionRequest;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionRef;
 import io.weirlog.v1.WriteResponse;
-import io.weirlog.wire.Problems;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Carries out requests that are written as a whole: begins a transaction at the coordinator of the request's
 /// id, writes the records and offsets, and commits. If anything fails, all of it is aborted; if this broker does,
@@ -51,6 +53,7 @@ public final class WholeWrites {
     private final Logs logs;
     private final Relay relay;
     private final Executor executor;
+    private final WriteAdmission admission = new WriteAdmission();
 
     /// Where records and offsets go. Each call fails with what a client would be told.
     public interface Logs {
@@ -87,31 +90,55 @@ public final class WholeWrites {
         private final WritePlan plan;
         private final Runnable begun;
         private final long deadlineNanos;
+        /// The partition of `__offsets` that takes the offsets, once there is such a topic.
+        private final Optional<TopicPartition> group;
+        private volatile boolean failed;
 
         Course(WritePlan plan, Runnable begun) {
             this.plan = plan;
             this.begun = begun;
             this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(plan.timeoutMillis());
+            this.group = plan.offsets()
+                    .flatMap(offsets -> OffsetsTopic.in(topics.image())
+                            .map(topic -> OffsetsTopic.partitionOf(new GroupId(offsets.getGroupId()), topic)));
         }
 
         private long millisLeft() {
             return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         }
 
+        /// A request that cannot begin still gets the answer of an earlier attempt that has committed.
         CompletableFuture<WriteResponse> run() {
+            var partitions = Stream.concat(plan.parts().stream().map(WritePlan.Part::id), group.stream())
+                    .toList();
+            var refusal = admission.refusal(partitions, topics.image());
             var begin = BeginWriteRequest.newBuilder()
                     .setRequestId(Ids.bytes(plan.request()))
                     .setContentHash(plan.contentHash())
                     .setTimeoutMillis((int) plan.timeoutMillis())
-                    .addAllPartitions(plan.parts().stream()
-                            .map(part -> Messages.partition(part.id()))
-                            .toList())
+                    .addAllPartitions(
+                            partitions.stream().map(Messages::partition).toList())
                     .setWaitMillisMax((int) VISIBLE_MILLIS_MAX)
+                    .setFindOnly(refusal.isPresent())
                     .build();
-            return calls.call(TransactionRpcs.BEGIN_WRITE, begin, millisLeft())
+            return calls.call(TransactionRpcs.BEGIN_WRITE.again(this::wanted), wanted(begin), millisLeft())
                     .whenComplete((_, _) -> begun.run())
                     .thenComposeAsync(
-                            answer -> answer.hasDone() ? done(answer.getDone()) : write(answer.getBegun()), executor);
+                            answer -> switch (answer.getAnswerCase()) {
+                                case DONE -> done(answer.getDone());
+                                case BEGUN -> write(answer.getBegun());
+                                case ANSWER_NOT_SET -> failure(refusal.orElseGet(TransactionProblems::clientGone));
+                            },
+                            executor);
+        }
+
+        /// An attempt whose client is gone must not begin: it would abort the one that the client waits for.
+        private BeginWriteRequest wanted(BeginWriteRequest begin) {
+            return call.isCancelled() ? begin.toBuilder().setFindOnly(true).build() : begin;
+        }
+
+        private static <T> CompletableFuture<T> failure(Problem problem) {
+            return CompletableFuture.failedFuture(new RelayException(problem));
         }
 
         private CompletableFuture<WriteResponse> done(WriteDone done) {
@@ -140,15 +167,22 @@ public final class WholeWrites {
 
         private CompletableFuture<WriteResponse> write(WriteBegun transaction) {
             List<CompletableFuture<WrittenRecords>> appends = new ArrayList<>();
-            plan.parts().forEach(part -> appends.add(append(part, transaction)));
+            plan.parts().forEach(part -> appends.add(admission.counted(part.id(), append(part, transaction))));
             List<CompletableFuture<?>> all = new ArrayList<>(appends);
-            plan.offsets().ifPresent(_ -> all.add(commitOffsets(transaction)));
+            if (plan.offsets().isPresent()) {
+                var offsets = commitOffsets(transaction);
+                all.add(group.map(id -> admission.counted(id, offsets)).orElse(offsets));
+            }
             return firstFailureOrAll(all)
                     .thenCompose(_ -> clientWaits())
-                    .whenComplete((_, failure) -> {
-                        if (failure != null) {
-                            abort(transaction);
-                        }
+                    .exceptionallyCompose(failure -> {
+                        failed = true;
+                        abort(transaction);
+                        var problem = Relay.problem(topics.self(), failure);
+                        return failure(
+                                TransactionProblems.endsAttempt(problem)
+                                        ? TransactionProblems.attemptAborted()
+                                        : problem);
                     })
                     .thenComposeAsync(
                             _ -> commit(
@@ -163,10 +197,7 @@ public final class WholeWrites {
         /// offsets as they were, and writes the same records under another id.
         private CompletableFuture<Void> clientWaits() {
             return call.isCancelled()
-                    ? CompletableFuture.failedFuture(new RelayException(Problems.problem(
-                            Status.Code.CANCELLED,
-                            ErrorReason.ERROR_REASON_UNSPECIFIED,
-                            "nothing was written: the client has gone before the end")))
+                    ? failure(TransactionProblems.clientGone())
                     : CompletableFuture.completedFuture(null);
         }
 
@@ -212,12 +243,15 @@ public final class WholeWrites {
                     .exceptionallyCompose(failure -> again(failure, () -> append(part, transaction)));
         }
 
-        /// What may pass is tried again, with the same numbers, as long as there is time.
+        /// What may pass is tried again, with the same numbers, as long as there is time and somebody waits.
         private CompletableFuture<WrittenRecords> again(
                 Throwable failure, Supplier<CompletableFuture<WrittenRecords>> attempt) {
             var problem = Relay.problem(topics.self(), failure);
-            if (problem.getCode() != Status.Code.UNAVAILABLE.value() || millisLeft() <= RETRY_MILLIS) {
-                return CompletableFuture.failedFuture(new RelayException(problem));
+            if (problem.getCode() != Status.Code.UNAVAILABLE.value()
+                    || millisLeft() <= RETRY_MILLIS
+                    || failed
+                    || call.isCancelled()) {
+                return failure(problem);
             }
             var later = new CompletableFuture<Void>();
             var _ = relay.timers().schedule(() -> later.complete(null), RETRY_MILLIS, TimeUnit.MILLISECONDS);
@@ -240,8 +274,7 @@ public final class WholeWrites {
                     .thenCompose(response -> response.getResultsList().stream()
                             .filter(result -> result.hasProblem())
                             .findFirst()
-                            .map(result ->
-                                    CompletableFuture.<Void>failedFuture(new RelayException(result.getProblem())))
+                            .map(result -> Course.<Void>failure(result.getProblem()))
                             .orElseGet(() -> CompletableFuture.completedFuture(null)));
         }
 
@@ -257,25 +290,13 @@ public final class WholeWrites {
             return calls.call(TransactionRpcs.COMMIT_WRITE, commit, millisLeft())
                     .thenApply(answer ->
                             response(written).setVisible(answer.getVisible()).build())
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                            new RelayException(uncommitted(Relay.problem(topics.self(), failure)))));
-        }
-
-        /// Whoever refuses to commit has aborted; otherwise nobody knows.
-        private static Problem uncommitted(Problem problem) {
-            var isAborted = problem.getReason() == ErrorReason.ERROR_REASON_TRANSACTION_ABORTED
-                    || problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED;
-            return isAborted
-                    ? ServerProblems.retryable(Problems.problem(
-                            Status.Code.ABORTED,
-                            ErrorReason.ERROR_REASON_TRANSACTION_ABORTED,
-                            "nothing was written: it took too long, or the same request was sent again meanwhile: send"
-                                    + " it again under the same request_id"))
-                    : ServerProblems.retryable(Problems.problem(
-                            Status.Code.DEADLINE_EXCEEDED,
-                            ErrorReason.ERROR_REASON_TIMED_OUT,
-                            "it is not known yet whether the request was written (" + problem.getMessage()
-                                    + "): send it again under the same request_id"));
+                    .exceptionallyCompose(failure -> {
+                        var problem = Relay.problem(topics.self(), failure);
+                        return failure(
+                                TransactionProblems.endsAttempt(problem)
+                                        ? TransactionProblems.attemptAborted()
+                                        : TransactionProblems.commitUnknown(problem));
+                    });
         }
 
         private void abort(WriteBegun transaction) {

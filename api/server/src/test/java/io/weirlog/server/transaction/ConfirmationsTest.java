@@ -90,7 +90,7 @@ class ConfirmationsTest {
 
     /// Once the coordinator has loaded.
     private Producer init() {
-        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty());
+        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty(), 0);
         var made = new AtomicReference<>(new Producer(0, (short) 0));
         await(() -> {
             var answer = coordinators.ask(ID.value(), init).join();

@@ -94,7 +94,7 @@ class CoordinationTest {
     }
 
     private Producer init() {
-        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty());
+        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty(), 0);
         return assertInstanceOf(TransactionReply.Initialized.class, ask(init)).producer();
     }
 

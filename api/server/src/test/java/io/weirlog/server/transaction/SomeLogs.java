@@ -24,8 +24,11 @@ final class SomeLogs implements WholeWrites.Logs {
     /// What is wrong with the next offset.
     final Queue<Problem> offsetProblems = new ConcurrentLinkedQueue<>();
 
+    volatile Runnable onAppend = () -> {};
+
     @Override
     public CompletableFuture<AppendResponse> append(AppendRequest request) {
+        onAppend.run();
         appends.add(request);
         var problem = problems.poll();
         if (problem != null) {

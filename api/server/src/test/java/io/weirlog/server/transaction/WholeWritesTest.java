@@ -2,6 +2,7 @@ package io.weirlog.server.transaction;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.CoordinatorCalls;
@@ -216,7 +218,7 @@ class WholeWritesTest {
     void nothingIsCommittedForAClientThatIsGone() throws Exception {
         var request = request(records("bills", "a"));
         var call = Context.current().withCancellation();
-        call.cancel(null);
+        logs.onAppend = () -> call.cancel(null);
         assertEquals(
                 Status.Code.CANCELLED.value(), call.call(() -> refusal(request)).getCode());
         await(() -> !leaders.written.isEmpty());
@@ -281,5 +283,90 @@ class WholeWritesTest {
     private void assertWrong(ErrorReason reason, WriteRequest.Builder request) {
         var wrong = assertInstanceOf(WritePlans.Read.Wrong.class, plans.read(request.build()));
         assertEquals(reason, wrong.problem().getReason(), wrong::toString);
+    }
+
+    @Test
+    void aRequestThatAnotherAttemptHasTakenOverCanBeSentAgain() {
+        var offsets = GroupOffsets.newBuilder()
+                .setGroupId("readers")
+                .addOffsets(OffsetCommit.newBuilder().setTopic("bills").setNextOffset(7));
+        for (var problem :
+                List.of(ServerProblems.producerFenced((short) 2, (short) 1), ServerProblems.transactionNotOpen())) {
+            for (var problems : List.of(logs.problems, logs.offsetProblems)) {
+                problems.add(problem);
+                var refusal = refusal(request(records("bills", "a")).setOffsets(offsets));
+                assertEquals(ErrorReason.ERROR_REASON_TRANSACTION_ABORTED, refusal.getReason());
+                assertTrue(refusal.hasRetryDelay(), refusal::toString);
+                assertFalse(refusal.getMessage().contains("nothing was written"), refusal::toString);
+            }
+        }
+    }
+
+    /// It would abort the attempt that the client has sent to another broker meanwhile.
+    @Test
+    void nothingIsBegunForAClientThatIsGone() throws Exception {
+        var call = Context.current().withCancellation();
+        call.cancel(null);
+        assertEquals(
+                Status.Code.CANCELLED.value(),
+                call.call(() -> refusal(request(records("bills", "a")))).getCode());
+        assertEquals(List.of(), logs.appends);
+    }
+
+    @Test
+    void aPartitionWithoutALeaderRefusesItsOwnWritersOnly() throws Exception {
+        var before = request(records("orders", "a").setPartition(1));
+        write(before);
+        broker.depose("orders", 1);
+        var refusal =
+                refusal(request(records("bills", "b"), records("orders", "b").setPartition(1)));
+        assertEquals(ErrorReason.ERROR_REASON_NO_LEADER, refusal.getReason());
+        assertTrue(refusal.getMessage().contains("partition 1 of topic 'orders'"), refusal::toString);
+        assertEquals(1, logs.appends.size());
+        assertTrue(write(before).getRepeated());
+        write(request(records("bills", "c"), records("orders", "c").setPartition(0)));
+    }
+
+    /// The metadata show nothing of this fault.
+    @Test
+    void aPartitionThatTakesNoMarkersRefusesItsOwnWritersOnly() throws Exception {
+        var sick = new TopicPartition(
+                broker.topics().image().topic("orders").orElseThrow().id(), 1);
+        leaders.failing.put(sick, Integer.MAX_VALUE);
+        await(() -> {
+            var message = "";
+            for (int i = 0; i < 8; i++) {
+                logs.problems.add(TOO_LARGE);
+                message = refusal(request(records("orders", "a").setPartition(1), records("bills", "a")))
+                        .getMessage();
+                logs.problems.clear();
+            }
+            return message.contains("yet to end in partition 1 of topic 'orders'");
+        });
+        await(() -> {
+            try {
+                return write(request(records("bills", "b"))).getVisible();
+            } catch (Exception e) {
+                return false; // The coordinator has yet to hear that this partition has its markers.
+            }
+        });
+    }
+
+    @Test
+    void onlySoManyWritesWaitForOnePartition() {
+        var image = broker.topics().image();
+        var orders = image.topic("orders").orElseThrow().id();
+        var slow = new TopicPartition(orders, 1);
+        var admission = new WriteAdmission();
+        var appended = new CompletableFuture<Void>();
+        for (int i = 0; i < WriteAdmission.WAITING_MAX; i++) {
+            assertEquals(Optional.empty(), admission.refusal(List.of(slow), image));
+            var _ = admission.counted(slow, appended);
+        }
+        var refusal = admission.refusal(List.of(slow), image).orElseThrow();
+        assertTrue(refusal.getMessage().contains("partition 1 of topic 'orders'"), refusal::toString);
+        assertEquals(Optional.empty(), admission.refusal(List.of(new TopicPartition(orders, 0)), image));
+        appended.complete(null);
+        assertEquals(Optional.empty(), admission.refusal(List.of(slow), image));
     }
 }

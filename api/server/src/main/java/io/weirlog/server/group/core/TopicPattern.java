@@ -4,8 +4,8 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Optional;
 
-/// A pattern over topic names. It matches in time linear to the name (RE2), whoever wrote it.
-final class TopicPattern {
+/// A pattern over topic names, or other names. It matches in time linear to the name (RE2), whoever wrote it.
+public final class TopicPattern {
     /// How many times over counted repetitions may copy what they repeat: compiling takes as much memory.
     private static final long REPETITIONS_MAX = 1_000;
 
@@ -16,16 +16,16 @@ final class TopicPattern {
     }
 
     /// @throws PatternSyntaxException if `text` is none that passes [#problem]
-    static TopicPattern compile(String text) {
+    public static TopicPattern compile(String text) {
         return new TopicPattern(Pattern.compile(text));
     }
 
-    boolean matches(String topic) {
+    public boolean matches(String topic) {
         return pattern.matches(topic);
     }
 
     /// What is wrong with `text` as a pattern; empty if nothing is.
-    static Optional<String> problem(String text, int charsMax) {
+    public static Optional<String> problem(String text, int charsMax) {
         if (text.length() > charsMax) {
             return Optional.of(
                     "a topic pattern has at most %d characters, this one has %d".formatted(charsMax, text.length()));

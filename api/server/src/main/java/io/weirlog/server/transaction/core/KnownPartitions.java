@@ -19,4 +19,9 @@ public interface KnownPartitions {
     long metadataIndex();
 
     boolean contains(TopicPartition partition);
+
+    /// Names the partition in a message.
+    default String name(TopicPartition partition) {
+        return "partition " + partition;
+    }
 }

@@ -11,37 +11,50 @@ final class Producers {
     private final TransactionStore store;
     private final SpareProducerId spare;
     private final Transitions transitions;
+    private final Endings endings;
 
-    Producers(TransactionConfig config, TransactionStore store, SpareProducerId spare, Transitions transitions) {
+    Producers(
+            TransactionConfig config,
+            TransactionStore store,
+            SpareProducerId spare,
+            Transitions transitions,
+            Endings endings) {
         this.config = config;
         this.store = store;
         this.spare = spare;
         this.transitions = transitions;
+        this.endings = endings;
     }
 
-    TransactionReply init(TransactionRequest.Init init, Changes changes) {
-        var found = store.find(init.id());
+    Optional<TransactionReply> init(TransactionRequest.Init init, Changes changes) {
+        var id = init.id();
+        var found = store.find(id);
         if (found.isEmpty()) {
-            return make(init, changes);
+            return Optional.of(make(init, changes));
         }
         var state = found.get();
-        if (init.request().isPresent() && init.request().equals(state.request())) {
-            return new TransactionReply.Initialized(state.producer());
+        var isRepeated = init.request().isPresent() && init.request().equals(state.request());
+        if (!isRepeated && init.owner().filter(owner -> !isOwner(owner, state)).isPresent()) {
+            return Optional.of(Refusals.fenced(id, state, init.owner().get()));
         }
-        if (init.owner().filter(owner -> !isOwner(owner, state)).isPresent()) {
-            return Refusals.fenced(init.id(), state, init.owner().get());
+        if (!state.isLastVisible()) {
+            return endings.await(init);
+        }
+        if (isRepeated) {
+            return Optional.of(new TransactionReply.Initialized(state.producer()));
         }
         if (state.phase() instanceof Phase.Open) {
-            if (!transitions.end(init.id(), state, Outcome.ABORT, EndCause.TAKEOVER, true, changes)) {
-                return Refusals.noProducerId();
+            if (!transitions.end(id, state, Outcome.ABORT, EndCause.TAKEOVER, true, changes)) {
+                return Optional.of(Refusals.noProducerId());
             }
-            return take(
-                    init, store.existing(init.id()), store.existing(init.id()).producer(), changes);
+            var aborted = store.existing(id);
+            var _ = take(init, aborted, aborted.producer(), changes);
+            return endings.await(init);
         }
         var isSpent = state.transactions() == Integer.MAX_VALUE;
-        return (isSpent ? spare.take() : spare.after(state.producer()))
+        return Optional.of((isSpent ? spare.take() : spare.after(state.producer()))
                 .map(next -> take(init, state, next, changes))
-                .orElseGet(Refusals::noProducerId);
+                .orElseGet(Refusals::noProducerId));
     }
 
     /// Whoever ended the last transaction may not have heard of the epoch that followed.
@@ -108,7 +121,7 @@ final class Producers {
             return Optional.of(Refusals.notOpen(id));
         }
         if (state.phase() instanceof Phase.Ending) {
-            return confirm.waitMillis() > 0 ? Optional.empty() : Optional.of(Refusals.ending(id));
+            return endings.await(confirm);
         }
         var write = state.phase() instanceof Phase.Open open ? open.write() : Optional.<WriteKey>empty();
         return Optional.of(transitions
@@ -142,7 +155,7 @@ final class Producers {
         var id = end.id();
         if (state.phase() instanceof Phase.Ending) {
             // What the producer has written since may wait here, too: it comes first, and ends with this.
-            return end.waitMillis() > 0 ? Optional.empty() : Optional.of(Refusals.ending(id));
+            return endings.await(end);
         }
         if (!transitions.end(id, state, end.outcome(), EndCause.PRODUCER, end.epochRises(), changes)) {
             return Optional.of(Refusals.noProducerId());
@@ -233,7 +246,7 @@ final class Producers {
         if (next.isEmpty()) {
             return Refusals.noProducerId();
         }
-        var init = new TransactionRequest.Init(id, state.timeoutMillis(), Optional.empty(), Optional.empty());
+        var init = new TransactionRequest.Init(id, state.timeoutMillis(), Optional.empty(), Optional.empty(), 0);
         var _ = take(init, state, next.get(), changes);
         return new TransactionReply.Done();
     }

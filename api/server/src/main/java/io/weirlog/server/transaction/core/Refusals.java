@@ -66,11 +66,12 @@ final class Refusals {
                 "transactional id '%s' has no transaction open there: begin one first".formatted(id));
     }
 
-    static Refused ending(TransactionalId id) {
+    /// @param where the name of a partition that lacks the marker, if one is known
+    static Refused ending(TransactionalId id, Optional<String> where) {
         return refused(
                 RefusalReason.ENDING,
-                "the last transaction of '%s' has yet to end in some partitions, one of which may have no leader: try again"
-                        .formatted(id));
+                "the last transaction of '%s' has yet to end in %s: try again"
+                        .formatted(id, where.orElse("some partitions")));
     }
 
     static Refused noProducerId() {

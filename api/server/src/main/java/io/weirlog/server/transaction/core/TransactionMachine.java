@@ -26,7 +26,7 @@ public final class TransactionMachine {
     private final Transitions transitions = new Transitions(store, spare);
     private final Timetable<TransactionalId> timeouts = new Timetable<>();
     private final WaitingRequests waiting = new WaitingRequests();
-    private final Endings endings = new Endings(store);
+    private final Endings endings = new Endings(store, transitions);
     private final Descriptions descriptions = new Descriptions(store);
     private final RequestChecks checks;
     private final Producers producers;
@@ -39,8 +39,8 @@ public final class TransactionMachine {
 
     public TransactionMachine(TransactionConfig config) {
         checks = new RequestChecks(config);
-        producers = new Producers(config, store, spare, transitions);
-        writes = new Writes(config, store, spare, transitions);
+        producers = new Producers(config, store, spare, transitions, endings);
+        writes = new Writes(config, store, spare, transitions, endings);
         expiry = new Expiry(config, store);
     }
 
@@ -164,16 +164,19 @@ public final class TransactionMachine {
             return Optional.of(problem.get());
         }
         return switch (request) { // No default: a new request must not compile until it is handled.
-            case TransactionRequest.Init init -> Optional.of(producers.init(init, changes));
+            case TransactionRequest.Init init -> producers.init(init, changes);
             case TransactionRequest.Confirm confirm -> producers.confirm(confirm, changes);
             case TransactionRequest.End end -> producers.end(end, changes);
             case TransactionRequest.BeginWrite begin -> writes.begin(begin, changes);
+            case TransactionRequest.FindWrite(var write) ->
+                Optional.of(writes.find(write).orElseGet(TransactionReply.Done::new));
             case TransactionRequest.CommitWrite commit -> writes.commit(commit, changes);
             case TransactionRequest.TakeEndings _ -> {
                 endings.take(number, changes);
                 yield Optional.empty();
             }
             case TransactionRequest.MarkersWritten written -> Optional.of(endings.written(written, changes));
+            case TransactionRequest.MarkersOverdue overdue -> Optional.of(endings.overdue(overdue));
             case TransactionRequest.Describe(var id) -> Optional.of(descriptions.describe(id, abortMillis(id)));
             case TransactionRequest.ListIds(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
             case TransactionRequest.Abort(var id) -> Optional.of(producers.abort(id, EndCause.OPERATOR, changes));

@@ -29,7 +29,7 @@ public sealed interface TransactionReply {
     /// To BeginWrite.
     record WriteBegun(TransactionalId writer, Producer producer) implements TransactionReply {}
 
-    /// To BeginWrite: the request was committed before.
+    /// To BeginWrite and FindWrite: the request was committed before.
     record WriteDone(List<WrittenRecords> records) implements TransactionReply {}
 
     /// To TakeEndings: may be empty.
@@ -37,7 +37,7 @@ public sealed interface TransactionReply {
 
     record Ending(TransactionalId id, EndedTransaction end, NavigableSet<TopicPartition> partitions) {}
 
-    /// To MarkersWritten, Abort and Release.
+    /// To MarkersWritten, MarkersOverdue, Abort and Release. To FindWrite: the request is not committed.
     record Done() implements TransactionReply {}
 
     /// To Release: the id's transaction forbids it.

@@ -22,12 +22,19 @@ public sealed interface TransactionRequest {
         Patient atOnce();
     }
 
-    /// Begins a life of a producer. An older one is fenced, and its transaction aborted.
+    /// Begins a life of a producer. An older one is fenced, and its transaction aborted. The answer comes only when all
+    /// markers of the id are written, so the new producer can read everything that the older one committed.
     ///
     /// @param owner given, only if the id is still this producer's
     /// @param request the same for each time that it is sent
-    record Init(TransactionalId id, int timeoutMillis, Optional<Producer> owner, Optional<UUID> request)
-            implements TransactionRequest {}
+    record Init(
+            TransactionalId id, int timeoutMillis, Optional<Producer> owner, Optional<UUID> request, long waitMillis)
+            implements Patient {
+        @Override
+        public Init atOnce() {
+            return new Init(id, timeoutMillis, owner, request, 0);
+        }
+    }
 
     /// Asks whether a transaction of the producer is open in partitions.
     ///
@@ -83,6 +90,9 @@ public sealed interface TransactionRequest {
         }
     }
 
+    /// Looks for the answer to such a request, and begins nothing.
+    record FindWrite(WriteKey write) implements TransactionRequest {}
+
     /// Commits such a transaction, and keeps the answer.
     record CommitWrite(
             TransactionalId id, Producer producer, WriteKey write, List<WrittenRecords> records, long waitMillis)
@@ -102,6 +112,10 @@ public sealed interface TransactionRequest {
 
     /// All partitions have the marker, or are gone.
     record MarkersWritten(TransactionalId id, EndedTransaction end) implements TransactionRequest {}
+
+    /// These partitions still lack the marker after several attempts. Replaces what was reported before.
+    record MarkersOverdue(TransactionalId id, EndedTransaction end, NavigableSet<TopicPartition> partitions)
+            implements TransactionRequest {}
 
     record Describe(TransactionalId id) implements TransactionRequest {}
 

@@ -22,6 +22,10 @@ final class Transitions {
         known = partitions;
     }
 
+    String name(TopicPartition partition) {
+        return known.name(partition);
+    }
+
     /// Opens a transaction in these partitions, or extends the open one to them; or says why not.
     Optional<TransactionReply.Refused> open(
             TransactionalId id,
@@ -33,7 +37,7 @@ final class Transitions {
         if (unknown.isPresent()) {
             return Optional.of(Refusals.refused(
                     RefusalReason.UNKNOWN_PARTITION,
-                    "there is no partition %s, or its coordinator has yet to hear of it".formatted(unknown.get())));
+                    "there is no %s, or the coordinator has yet to hear of it".formatted(name(unknown.get()))));
         }
         var all = new TreeSet<>(partitions);
         var beganMillis = changes.now().wallMillis();

@@ -15,23 +15,35 @@ final class Writes {
     private final TransactionStore store;
     private final SpareProducerId spare;
     private final Transitions transitions;
+    private final Endings endings;
 
-    Writes(TransactionConfig config, TransactionStore store, SpareProducerId spare, Transitions transitions) {
+    Writes(
+            TransactionConfig config,
+            TransactionStore store,
+            SpareProducerId spare,
+            Transitions transitions,
+            Endings endings) {
         this.config = config;
         this.store = store;
         this.spare = spare;
         this.transitions = transitions;
+        this.endings = endings;
+    }
+
+    /// Empty unless a request was committed under that id.
+    Optional<TransactionReply> find(WriteKey write) {
+        return store.committed(write.request())
+                .map(committed -> committed.key().equals(write)
+                        ? new TransactionReply.WriteDone(committed.records())
+                        : otherRequest(write));
     }
 
     /// An empty answer means that the request has to wait for the end of a transaction of `begin.id`.
     Optional<TransactionReply> begin(TransactionRequest.BeginWrite begin, Changes changes) {
         var write = begin.write();
-        var committed = store.committed(write.request());
-        if (committed.isPresent()) {
-            return Optional.of(
-                    committed.get().key().equals(write)
-                            ? new TransactionReply.WriteDone(committed.get().records())
-                            : otherRequest(write));
+        var answer = find(write).or(() -> endings.refusal(begin.partitions()));
+        if (answer.isPresent()) {
+            return answer;
         }
         var former = store.writerOf(write.request());
         if (former.isPresent()) {
@@ -54,13 +66,12 @@ final class Writes {
         }
         if (store.find(begin.id()).isPresent()) {
             // It was made for the same request, and still ends what that has begun.
-            return begin.waitMillis() > 0 ? Optional.empty() : Optional.of(Refusals.ending(begin.id()));
+            return endings.await(begin);
         }
         if (store.writers() >= config.writersMax()) {
             return Optional.of(Refusals.refused(
                     RefusalReason.BUSY,
-                    "%d requests that are written as a whole are under way: try again later"
-                            .formatted(config.writersMax())));
+                    "the coordinator has %d Writes in flight: try again later".formatted(config.writersMax())));
         }
         return Optional.of(spare.take()
                 .map(producer -> open(begin, begin.id(), producer, 0, changes))

@@ -167,7 +167,7 @@ final class TransactionBench {
     }
 
     static TransactionRequest.Init init(Optional<Producer> owner, Optional<UUID> request) {
-        return new TransactionRequest.Init(ID, TIMEOUT_MILLIS, owner, request);
+        return new TransactionRequest.Init(ID, TIMEOUT_MILLIS, owner, request, 0);
     }
 
     void write(Producer producer, int... partitions) {

@@ -70,8 +70,8 @@ class TransactionMachineTest {
     void aNewInstanceFencesTheOneBefore() {
         var old = bench.init();
         bench.write(old, 1, 2);
-        var young = bench.init();
-        assertEquals(new Producer(0, (short) 1), young);
+        var request = Optional.of(new UUID(5, 6));
+        var waiting = bench.send(new TransactionRequest.Init(ID, TIMEOUT_MILLIS, Optional.empty(), request, 1_000));
         assertEquals(RefusalReason.FENCED, bench.refusal(confirm(old, true, 1)));
         assertEquals(RefusalReason.FENCED, bench.refusal(end(old, Outcome.COMMIT)));
         assertEquals(RefusalReason.FENCED, bench.refusal(end(old, Outcome.ABORT)));
@@ -79,8 +79,11 @@ class TransactionMachineTest {
         assertEquals(Outcome.ABORT, ending.end().outcome());
         assertEquals(EndCause.TAKEOVER, ending.end().cause());
         // Until the markers are there, the new instance has to wait.
-        assertEquals(RefusalReason.ENDING, bench.refusal(confirm(young, true, 1)));
+        assertEquals(Optional.empty(), bench.reply(waiting));
+        assertEquals(RefusalReason.ENDING, bench.refusal(init(Optional.empty(), request)));
         var _ = bench.ask(TransactionReply.Done.class, new TransactionRequest.MarkersWritten(ID, ending.end()));
+        var young = new Producer(0, (short) 1);
+        assertEquals(Optional.of(new TransactionReply.Initialized(young)), bench.reply(waiting));
         bench.write(young, 1);
     }
 
@@ -100,6 +103,7 @@ class TransactionMachineTest {
         var old = bench.init();
         bench.write(old, 1);
         bench.commit(old);
+        bench.writeMarkers();
         // The answer to its commit was lost.
         var owner = bench.ask(TransactionReply.Initialized.class, init(Optional.of(old), Optional.empty()));
         assertEquals(new Producer(0, (short) 2), owner.producer());
@@ -203,7 +207,7 @@ class TransactionMachineTest {
         bench.withoutProducerIds();
         var _ = bench.init();
         var request = new TransactionRequest.Init(
-                new TransactionalId("b"), TIMEOUT_MILLIS, Optional.empty(), Optional.empty());
+                new TransactionalId("b"), TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 0);
         assertEquals(RefusalReason.NO_PRODUCER_ID, bench.refusal(request));
         assertEquals(RefusalReason.UNKNOWN_ID, bench.refusal(new TransactionRequest.Describe(request.id())));
         bench.withProducerIds();
@@ -302,12 +306,12 @@ class TransactionMachineTest {
             assertEquals(
                     RefusalReason.INVALID_ID,
                     bench.refusal(new TransactionRequest.Init(
-                            new TransactionalId(id), TIMEOUT_MILLIS, Optional.empty(), Optional.empty())));
+                            new TransactionalId(id), TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 0)));
         }
         for (var millis : List.of(0, -1, 3_600_001)) {
             assertEquals(
                     RefusalReason.INVALID_TIMEOUT,
-                    bench.refusal(new TransactionRequest.Init(ID, millis, Optional.empty(), Optional.empty())));
+                    bench.refusal(new TransactionRequest.Init(ID, millis, Optional.empty(), Optional.empty(), 0)));
         }
         assertEquals(RefusalReason.INVALID_REQUEST, bench.refusal(confirm(new Producer(0, (short) 0), true)));
         assertEquals(List.of(), bench.log);
@@ -355,7 +359,23 @@ class TransactionMachineTest {
         small.init();
         assertEquals(
                 RefusalReason.LIMIT_REACHED,
-                small.refusal(
-                        new TransactionRequest.Init(new TransactionalId("b"), 1, Optional.empty(), Optional.empty())));
+                small.refusal(new TransactionRequest.Init(
+                        new TransactionalId("b"), 1, Optional.empty(), Optional.empty(), 0)));
+    }
+
+    /// A program that recovers reads what its predecessor committed as soon as it has its answer.
+    @Test
+    void aNewInstanceIsNotAnsweredBeforeTheMarkersOfItsPredecessor() {
+        var old = bench.init();
+        bench.write(old, 1);
+        bench.commit(old);
+        var records = bench.log.size();
+        assertEquals(RefusalReason.ENDING, bench.refusal(init(Optional.empty(), Optional.of(new UUID(5, 6)))));
+        assertEquals(records, bench.log.size(), "a refusal uses no epoch");
+        var waiting =
+                bench.send(new TransactionRequest.Init(ID, TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 1_000));
+        assertEquals(Optional.empty(), bench.reply(waiting));
+        bench.writeMarkers();
+        assertEquals(Optional.of(new TransactionReply.Initialized(old.next().next())), bench.reply(waiting));
     }
 }

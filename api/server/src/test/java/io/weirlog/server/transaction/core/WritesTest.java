@@ -10,6 +10,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.server.transaction.core.TransactionReply.WriteBegun;
 import io.weirlog.server.transaction.core.TransactionReply.WriteDone;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -162,6 +163,34 @@ class WritesTest {
                 bench.refusal(new TransactionRequest.End(begun.writer(), begun.producer(), Outcome.COMMIT, true, 0)));
         assertEquals(
                 RefusalReason.INVALID_ID,
-                bench.refusal(new TransactionRequest.Init(begun.writer(), 1_000, Optional.empty(), Optional.empty())));
+                bench.refusal(
+                        new TransactionRequest.Init(begun.writer(), 1_000, Optional.empty(), Optional.empty(), 0)));
+    }
+
+    /// Each of the Writes goes to partitions 1 and 2, and only 2 takes no markers.
+    @Test
+    void aPartitionThatTakesNoMarkersKeepsOnlyAFewProducers() {
+        var large = new TransactionBench();
+        List<TransactionReply.Ending> stuck = new ArrayList<>();
+        for (int number = 0; number < Endings.OVERDUE_WRITES_MAX; number++) {
+            var begun = large.ask(WriteBegun.class, begin(key(number)));
+            var _ = large.ask(TransactionReply.Ended.class, commit(begun, key(number)));
+            var ending = large.takeEndings().getFirst();
+            stuck.add(ending);
+            for (var left : List.of(partitions(1, 2), partitions(2))) {
+                large.send(new TransactionRequest.MarkersOverdue(ending.id(), ending.end(), left));
+            }
+        }
+        var refused = large.ask(TransactionReply.Refused.class, begin(key(100)));
+        assertEquals(RefusalReason.BUSY, refused.reason());
+        assertTrue(refused.message().contains(partitions(2).first().toString()), refused::message);
+        var _ = large.ask(WriteDone.class, begin(key(0)));
+        var healthy = new TransactionRequest.BeginWrite(
+                TransactionalId.ofWriter(key(101).request()), key(101), 5_000, partitions(1), 0);
+        var _ = large.ask(WriteBegun.class, healthy);
+
+        large.send(new TransactionRequest.MarkersWritten(
+                stuck.getFirst().id(), stuck.getFirst().end()));
+        var _ = large.ask(WriteBegun.class, begin(key(100)));
     }
 }

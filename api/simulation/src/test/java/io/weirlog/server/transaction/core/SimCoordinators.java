@@ -51,7 +51,7 @@ final class SimCoordinators {
 
         Life() {
             var all = log.stream().flatMap(List::stream).toList();
-            SimLog.compacted(all).forEach(machine::replay);
+            replica(all).forEach(machine::replay);
             var whole = new TransactionMachine(CONFIG);
             all.forEach(whole::replay);
             if (!whole.records().equals(machine.records())) {
@@ -60,6 +60,21 @@ final class SimCoordinators {
             step(new TransactionEvent.Loaded(now()));
             step(new TransactionEvent.TopicsChanged(now(), new SimLog.Partitions()));
             takeEndings();
+        }
+
+        /// Compaction has stood anywhere when this replica copied the log, and has not reached its end.
+        private List<TransactionRecord> replica(List<TransactionRecord> all) {
+            var cleaned = all.subList(
+                    0, sim.random().nextBoolean() ? all.size() : sim.random().nextInt(all.size() + 1));
+            List<TransactionRecord> replica = new ArrayList<>();
+            if (cleaned.isEmpty() || sim.random().nextInt(3) == 0) {
+                replica.addAll(SimLog.compacted(cleaned));
+            } else {
+                sim.count("replicas with an uncompacted beginning");
+                replica.addAll(SimLog.mixed(cleaned, sim.random().nextInt(cleaned.size())));
+            }
+            replica.addAll(all.subList(cleaned.size(), all.size()));
+            return replica;
         }
 
         private Moment now() {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// What a simulated log of `__transactions` is like, and the topic that is written to.
 final class SimLog {
@@ -47,5 +48,17 @@ final class SimLog {
             case TransactionRecord.WriteCommitted(var write) -> write.key().request();
             case TransactionRecord.WriteForgotten(var request) -> request;
         };
+    }
+
+    /// The log of a replica that copied up to `copied` before compaction, and the rest after it. The rest keeps its
+    /// tombstones: a replica that would miss one copies the whole log again.
+    static List<TransactionRecord> mixed(List<TransactionRecord> log, int copied) {
+        Map<Object, TransactionRecord> latest = new LinkedHashMap<>();
+        for (var record : log.subList(copied, log.size())) {
+            latest.remove(key(record));
+            latest.put(key(record), record);
+        }
+        return Stream.concat(log.subList(0, copied).stream(), latest.values().stream())
+                .toList();
     }
 }

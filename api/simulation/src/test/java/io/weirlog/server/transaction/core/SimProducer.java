@@ -25,8 +25,8 @@ final class SimProducer {
     }
 
     private void init(UUID request) {
-        var init =
-                new TransactionRequest.Init(id, TransactionSim.TIMEOUT_MILLIS, Optional.empty(), Optional.of(request));
+        var init = new TransactionRequest.Init(
+                id, TransactionSim.TIMEOUT_MILLIS, Optional.empty(), Optional.of(request), 100);
         sim.ask(init, reply -> {
             if (reply.isPresent() && reply.get() instanceof TransactionReply.Initialized(var producer)) {
                 begin(producer);

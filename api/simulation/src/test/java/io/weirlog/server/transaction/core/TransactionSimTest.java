@@ -54,6 +54,7 @@ class TransactionSimTest {
                 "told ABORT",
                 "told nothing",
                 "coordinators changed",
+                "replicas with an uncompacted beginning",
                 "ends refused: ABORTED",
                 "ends refused: FENCED",
                 "requests found written",
