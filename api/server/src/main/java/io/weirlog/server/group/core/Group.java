@@ -186,28 +186,35 @@ final class Group {
         }
     }
 
+    /// The later owner wins. In a replay compaction may have removed the record in which the former one let go.
     private void putCurrent(MemberId member, CurrentAssignment current) {
         removeCurrent(member);
         currents.put(member, current);
+        current.assigned().keySet().forEach(partition -> owners.put(partition, member));
+        current.revoking().keySet().forEach(partition -> owners.put(partition, member));
+    }
+
+    private void removeCurrent(MemberId member) {
+        var former = currents.remove(member);
+        if (former != null) {
+            former.assigned().keySet().forEach(partition -> owners.remove(partition, member));
+            former.revoking().keySet().forEach(partition -> owners.remove(partition, member));
+        }
+    }
+
+    /// G1: no other member has a partition of this assignment.
+    void checkOwners(MemberId member, CurrentAssignment current) {
         for (var partitions : List.of(current.assigned(), current.revoking())) {
             for (var partition : partitions.keySet()) {
-                var other = owners.put(partition, member);
+                var other = owners.getOrDefault(partition, member);
                 Invariant.check(
-                        other == null,
+                        other.equals(member),
                         "G1: partition %s of group %s would be %s's and %s's",
                         partition,
                         id,
                         other,
                         member);
             }
-        }
-    }
-
-    private void removeCurrent(MemberId member) {
-        var former = currents.remove(member);
-        if (former != null) {
-            former.assigned().keySet().forEach(owners::remove);
-            former.revoking().keySet().forEach(owners::remove);
         }
     }
 
@@ -222,6 +229,7 @@ final class Group {
                 "G5: group %s has members without a target, or the other" + " way round",
                 id);
         Invariant.check(meta.isPresent(), "G5: group %s has members or offsets, but is not there itself", id);
+        currents.forEach(this::checkOwners);
     }
 
     /// The records that make this group, in the order of their keys.

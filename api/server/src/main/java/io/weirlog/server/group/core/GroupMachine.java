@@ -53,7 +53,7 @@ public final class GroupMachine {
 
     /// Takes in a record of the log: all of them in order, before anything else.
     public void replay(GroupRecord record) {
-        store.apply(record);
+        rules.replay(store, record);
     }
 
     /// The metadata that the coordinator needs at least: older [Topics] are passed over, and until newer ones come

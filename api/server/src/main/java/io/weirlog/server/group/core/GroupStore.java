@@ -59,7 +59,17 @@ final class GroupStore {
         return withPending.getOrDefault(producerId, Collections.emptyNavigableSet());
     }
 
+    /// Applies a record that follows all records before it, so the invariants hold after each one.
     void apply(GroupRecord record) {
+        if (record instanceof GroupRecord.CurrentChanged(var id, var member, var current)) {
+            group(id).ifPresent(group -> group.checkOwners(member, current));
+        }
+        replay(record);
+    }
+
+    /// Applies a record of a log. Compaction may have removed any record that a later one replaces, so the invariants
+    /// hold only at the end of the log ([#checkWhole]).
+    void replay(GroupRecord record) {
         switch (record) {
             case GroupRecord.TransactionEnded(var producer, var last) -> {
                 ended.putLast(producer, last);

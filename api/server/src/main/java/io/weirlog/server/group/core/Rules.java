@@ -72,6 +72,12 @@ class Rules {
         return request.isPresent() && meta.requests().contains(request.get());
     }
 
+    /// G5: a replay checks nothing between records. A replica that was away has an uncompacted beginning and a
+    /// compacted rest, which pass through states that never existed.
+    void replay(GroupStore store, GroupRecord record) {
+        store.replay(record);
+    }
+
     /// M3: topics that are older than what the records know say nothing about what is gone.
     boolean mayBelieve(Topics topics, long metadataIndexKnown) {
         return topics.metadataIndex() >= metadataIndexKnown;

@@ -23,6 +23,8 @@ enum GroupBug {
     GO_ON_AFTER_FAILED_APPEND,
     /// The records of one change lie in two batches, of which the second may be lost.
     CHANGE_IN_TWO_BATCHES,
+    /// A replay checks after each record that no partition has two owners, so a partly compacted log does not load.
+    REPLAY_CHECKS_OWNERS,
     /// A new coordinator believes metadata that are older than the offsets that it read.
     STALE_TOPICS_BELIEVED,
     /// Where no topic has changed, coordinators hold topics of an old index, and take those of their successors for

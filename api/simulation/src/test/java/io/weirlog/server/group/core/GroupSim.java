@@ -32,6 +32,8 @@ final class GroupSim {
     private static final long WALL_START_MILLIS = 1_700_000_000_000L;
 
     private final Random random;
+    /// Draws where the compacted part of a log begins. A generator of its own keeps the histories of recorded seeds.
+    private final Random absences;
     private final GroupSimPlan plan;
     private final GroupSwitches switches;
     private final SimQueue queue = new SimQueue();
@@ -83,6 +85,7 @@ final class GroupSim {
     GroupSim(long seed, GroupSwitches switches, boolean isClassic) {
         this.isClassic = isClassic;
         random = new Random(seed * 0x9E3779B97F4A7C15L);
+        absences = new Random(~seed * 0x9E3779B97F4A7C15L);
         this.switches = switches;
         plan = GroupSimPlan.of(random);
         oracle = new GroupOracle(this);
@@ -293,18 +296,24 @@ final class GroupSim {
         return new GroupMachine(config, switches.rules(plan.restMillis()));
     }
 
-    /// The records of a log, as they are left when some of it was compacted.
+    /// The records of a log, as they are left when some of it was compacted. A replica that was away has an
+    /// uncompacted beginning, and then receives all tombstones of the leader's compacted rest.
     List<GroupRecord> compacted(List<SimBatch> log) {
         var all = log.stream().flatMap(batch -> batch.records().stream()).toList();
         var clean = random.nextBoolean() ? 0 : random.nextInt(all.size() + 1);
+        var uncompacted = absences.nextBoolean() ? 0 : absences.nextInt(clean + 1);
         var later = new HashSet<List<Object>>();
         var kept = new ArrayList<GroupRecord>();
         for (int i = all.size() - 1; i >= 0; i--) {
             var record = all.get(i);
             var latest = i >= clean || later.add(GroupOracle.key(record));
-            if (latest && !(i < clean && GroupOracle.isTombstone(record) && random.nextBoolean())) {
+            var expired = latest && i < clean && GroupOracle.isTombstone(record) && random.nextBoolean();
+            if (i < uncompacted || (latest && (!expired || uncompacted > 0))) {
                 kept.addFirst(record);
             }
+        }
+        if (uncompacted > 0 && kept.size() < all.size()) {
+            count("logs with an uncompacted beginning");
         }
         return kept;
     }

@@ -49,6 +49,7 @@ class GroupSimTest {
                         "partitions taken",
                         "partitions taken from fenced members",
                         "members fenced",
+                        "logs with an uncompacted beginning",
                         "offsets expired",
                         "offsets removed with their topic",
                         "groups at rest with members",

@@ -127,6 +127,15 @@ final class GroupSwitches {
         }
 
         @Override
+        void replay(GroupStore store, GroupRecord record) {
+            if (bug == GroupBug.REPLAY_CHECKS_OWNERS) {
+                store.apply(record);
+            } else {
+                super.replay(store, record);
+            }
+        }
+
+        @Override
         boolean mayBelieve(Topics topics, long metadataIndexKnown) {
             return bug == GroupBug.STALE_TOPICS_BELIEVED || super.mayBelieve(topics, metadataIndexKnown);
         }
