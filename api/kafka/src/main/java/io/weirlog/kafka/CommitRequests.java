@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Commits offsets. Members of both kinds of groups send the same request, and so do tools for groups without members.
 /// Offsets beyond the end of a log are accepted, as in Kafka.
@@ -53,14 +54,14 @@ final class CommitRequests {
                 .filter(CommitRequests::isById)
                 .map(topic -> ClusterView.id(topic.topicId()))
                 .toList();
-        return topics.onceKnown(names, ids).thenCompose(_ -> commitKnown(request, context.version()));
+        return topics.onceKnown(names, ids).thenCompose(_ -> commitKnown(request, context));
     }
 
     private static boolean isById(OffsetCommitRequestTopic topic) {
         return !topic.topicId().equals(Uuid.ZERO_UUID);
     }
 
-    private CompletableFuture<Reply> commitKnown(OffsetCommitRequestData request, short version) {
+    private CompletableFuture<Reply> commitKnown(OffsetCommitRequestData request, RequestContext context) {
         var answer = new OffsetCommitResponseData();
         List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
         List<OffsetCommitResponsePartition> responses = new ArrayList<>();
@@ -83,7 +84,7 @@ final class CommitRequests {
         if (offsets.isEmpty()) {
             return Reply.now(answer);
         }
-        return commit(request, version, offsets).thenApply(reply -> {
+        return commit(request, context, offsets).thenApply(reply -> {
             var results = ((GroupReply.PartitionResults) reply).results().iterator();
             for (var response : responses) {
                 results.next()
@@ -107,31 +108,37 @@ final class CommitRequests {
     /// The request does not say which kind of group it is for. If the member has not sent a heartbeat of KIP-848 to
     /// this broker, the commit is tried as a classic member's first.
     private CompletableFuture<GroupReply> commit(
-            OffsetCommitRequestData request, short version, List<GroupRequest.OffsetCommit> offsets) {
+            OffsetCommitRequestData request, RequestContext context, List<GroupRequest.OffsetCommit> offsets) {
+        var calls = groups.from(context);
         var group = new GroupId(request.groupId());
         var member = new MemberId(request.memberId());
         var epoch = request.generationIdOrMemberEpoch();
-        if (epoch < 0) {
-            return groups.ask(new ClassicRequest.Commit(group, Optional.empty(), offsets));
-        }
+        var mayBeConsumer = epoch >= 0 && context.version() >= CONSUMERS_SINCE;
         var asConsumer = new GroupRequest.CommitOffsets(
                 group, Optional.of(new GroupRequest.MemberRef(member, epoch)), offsets, Optional.empty());
-        if (version >= CONSUMERS_SINCE && consumers.find(group, member).isPresent()) {
-            return commit(asConsumer);
+        if (mayBeConsumer && consumers.find(group, member).isPresent()) {
+            return commit(calls, asConsumer);
         }
-        var instance = Optional.ofNullable(request.groupInstanceId()).map(InstanceId::new);
-        var ref = new ClassicRequest.Ref(member, epoch, instance);
-        return groups.ask(new ClassicRequest.Commit(group, Optional.of(ref), offsets))
-                .exceptionallyCompose(failure -> {
-                    var error = GroupErrors.of(failure);
-                    return version >= CONSUMERS_SINCE && error instanceof UnknownMemberIdException
-                            ? commit(asConsumer)
-                            : CompletableFuture.failedFuture(error);
-                });
+        var by = committer(member, epoch, request.groupInstanceId());
+        return calls.ask(new ClassicRequest.Commit(group, by, offsets)).exceptionallyCompose(failure -> {
+            var error = GroupErrors.of(failure);
+            return mayBeConsumer && error instanceof UnknownMemberIdException
+                    ? commit(calls, asConsumer)
+                    : CompletableFuture.failedFuture(error);
+        });
     }
 
-    private CompletableFuture<GroupReply> commit(GroupRequest.CommitOffsets asConsumer) {
-        return groups.ask(asConsumer).exceptionally(failure -> {
+    /// The member that a commit names. Only one without generation, member id and instance id is anonymous: a fenced
+    /// client may reset its generation and keep its ids.
+    static Optional<ClassicRequest.Ref> committer(MemberId member, int generation, @Nullable String instance) {
+        return generation < 0 && member.value().isEmpty() && instance == null
+                ? Optional.empty()
+                : Optional.of(new ClassicRequest.Ref(
+                        member, generation, Optional.ofNullable(instance).map(InstanceId::new)));
+    }
+
+    private static CompletableFuture<GroupReply> commit(GroupCalls calls, GroupRequest.CommitOffsets asConsumer) {
+        return calls.ask(asConsumer).exceptionally(failure -> {
             throw GroupErrors.of(failure, Errors.STALE_MEMBER_EPOCH);
         });
     }

@@ -43,6 +43,10 @@ final class ConsumerDescriptions {
     }
 
     private CompletableFuture<DescribedGroup> describe(String group) {
+        if (group.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    undescribed(Errors.INVALID_GROUP_ID.exception("the group id must not be empty")));
+        }
         return groups.ask(new GroupRequest.DescribeGroup(new GroupId(group)))
                 .thenApply(reply -> described(((GroupReply.Described) reply).group()))
                 .exceptionally(failure -> undescribed(GroupErrors.of(failure)))

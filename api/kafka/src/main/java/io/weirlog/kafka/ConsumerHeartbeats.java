@@ -60,7 +60,7 @@ final class ConsumerHeartbeats {
         return known(group, member, request).thenCompose(known -> switch (request.memberEpoch()) {
             case LEAVES -> leave(group, member, known.epoch());
             case PAUSES -> pause(group, member, known);
-            default -> stay(group, member, known, request);
+            default -> stay(group, member, known, request, context);
         });
     }
 
@@ -74,11 +74,13 @@ final class ConsumerHeartbeats {
         var member =
                 new MemberId(request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId());
         var terms = ConsumerTerms.first(request, context.client());
-        return groups.ask(new GroupRequest.Join(group, member, terms)).thenApply(reply -> {
-            var joined = (GroupReply.Membership) reply;
-            members.joined(group, member, ConsumerMember.after(terms, new TreeSet<>(), joined));
-            return told(joined, true);
-        });
+        return groups.from(context)
+                .ask(new GroupRequest.Join(group, member, terms))
+                .thenApply(reply -> {
+                    var joined = (GroupReply.Membership) reply;
+                    members.joined(group, member, ConsumerMember.after(terms, new TreeSet<>(), joined));
+                    return told(joined, true);
+                });
     }
 
     /// The member as this broker knows it, or as the group describes it if the coordinator has just moved here.
@@ -116,7 +118,11 @@ final class ConsumerHeartbeats {
     }
 
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> stay(
-            GroupId group, MemberId member, ConsumerMember known, ConsumerGroupHeartbeatRequestData request) {
+            GroupId group,
+            MemberId member,
+            ConsumerMember known,
+            ConsumerGroupHeartbeatRequestData request,
+            RequestContext context) {
         var epoch = request.memberEpoch();
         if (epoch < 0) {
             throw Errors.INVALID_REQUEST.exception("there is no member epoch " + epoch);
@@ -132,7 +138,7 @@ final class ConsumerHeartbeats {
                 Optional.of(terms).filter(now -> !now.equals(known.terms())),
                 held,
                 0);
-        return groups.ask(heartbeat).thenApply(reply -> {
+        return groups.from(context).ask(heartbeat).thenApply(reply -> {
             var now = (GroupReply.Membership) reply;
             members.answered(group, member, ConsumerMember.after(terms, held, now));
             // A member that sends its subscription again may have missed an answer.

@@ -23,7 +23,8 @@ final class GroupApis {
 
     static List<ServedApi<?>> rows(ServedBroker broker, NamedPartitions partitions, Guard guard) {
         var topics = broker.topics();
-        var groups = new GroupCalls(broker.entries().groups(), broker.means().executor());
+        var groups =
+                new GroupCalls(broker.entries().groups(), topics, broker.means().executor());
         var consumers = new ConsumerMembers();
         var classic = new ClassicRequests(groups);
         var heartbeats = new ConsumerHeartbeats(groups, consumers);

@@ -1,10 +1,14 @@
 package io.weirlog.kafka;
 
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.coordinator.Answer;
+import io.weirlog.server.coordinator.MemoryShares;
 import io.weirlog.server.group.LocalGroups;
+import io.weirlog.server.group.core.Caller;
 import io.weirlog.server.group.core.ClassicRequest;
 import io.weirlog.server.group.core.GroupReply;
 import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.request.TopicLookup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -19,16 +23,36 @@ final class GroupCalls {
     private static final long ANSWER_MILLIS_MAX = 10_000;
 
     private final LocalGroups groups;
+    private final TopicLookup topics;
     private final Executor executor;
+    private final String user;
 
+    /// For requests that cannot make a group grow; see [#from].
+    ///
     /// @param executor builds the responses, off the coordinators' threads
-    GroupCalls(LocalGroups groups, Executor executor) {
+    GroupCalls(LocalGroups groups, TopicLookup topics, Executor executor) {
+        this(groups, topics, executor, MemoryShares.UNKNOWN_USER);
+    }
+
+    private GroupCalls(LocalGroups groups, TopicLookup topics, Executor executor, String user) {
         this.groups = groups;
+        this.topics = topics;
         this.executor = executor;
+        this.user = user;
+    }
+
+    /// The same calls, with the client's user charged for the memory that they take.
+    GroupCalls from(RequestContext context) {
+        return new GroupCalls(groups, topics, executor, context.client().principalName());
     }
 
     CompletableFuture<GroupReply> ask(GroupRequest request) {
-        return reply(groups.ask(request), ANSWER_MILLIS_MAX);
+        return reply(send(request), ANSWER_MILLIS_MAX);
+    }
+
+    private CompletableFuture<Answer<GroupReply>> send(GroupRequest request) {
+        var mayCommitNegative = Feature.NEGATIVE_OFFSETS.isIn(topics.image().featureLevel());
+        return groups.ask(new GroupRequest.From(new Caller(user, true, mayCommitNegative), request));
     }
 
     CompletableFuture<GroupReply> ask(ClassicRequest request) {
@@ -41,7 +65,7 @@ final class GroupCalls {
     /// @param context of a request that has been read completely
     CompletableFuture<GroupReply> await(ClassicRequest request, RequestContext context, long waitMillisMax) {
         context.frame().letGo();
-        var answer = groups.ask(new GroupRequest.Classic(request));
+        var answer = from(context).send(new GroupRequest.Classic(request));
         var _ = context.end().thenRun(() -> answer.complete(new Answer.NotCoordinator<>()));
         return reply(answer, waitMillisMax);
     }

@@ -34,7 +34,8 @@ final class TransactionApis {
         var calls = new TransactionCalls(topics, broker.entries().transactions(), means.executor());
         this.requests = new TransactionRequests(topics, partitions, calls);
         var groups = broker.entries().groups();
-        this.offsets = new TransactionOffsets(topics, partitions, groups, new GroupCalls(groups, means.executor()));
+        this.offsets =
+                new TransactionOffsets(topics, partitions, groups, new GroupCalls(groups, topics, means.executor()));
         this.descriptions = new TransactionDescriptions(topics, calls, means.clock());
         this.producers = new ProducerDescriptions(partitions, broker.entries().partitions());
     }

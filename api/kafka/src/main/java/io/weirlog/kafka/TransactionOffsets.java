@@ -6,7 +6,6 @@ import io.weirlog.server.group.core.ClassicRequest;
 import io.weirlog.server.group.core.GroupId;
 import io.weirlog.server.group.core.GroupReply;
 import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.InstanceId;
 import io.weirlog.server.group.core.MemberId;
 import io.weirlog.server.produce.OpenTransactions.Confirmation;
 import io.weirlog.server.request.TopicLookup;
@@ -50,10 +49,11 @@ final class TransactionOffsets {
                         .map(one -> new TopicLookup.Named(
                                 topic.name(), ByteString.EMPTY, OptionalInt.of(one.partitionIndex()))))
                 .toList();
-        return topics.onceKnown(names).thenCompose(_ -> commitKnown(request, context.version()));
+        return topics.onceKnown(names).thenCompose(_ -> commitKnown(request, context));
     }
 
-    private CompletableFuture<Reply> commitKnown(TxnOffsetCommitRequestData request, short version) {
+    private CompletableFuture<Reply> commitKnown(TxnOffsetCommitRequestData request, RequestContext context) {
+        var version = context.version();
         var answer = new TxnOffsetCommitResponseData();
         List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
         List<TxnOffsetCommitResponsePartition> responses = new ArrayList<>();
@@ -83,7 +83,11 @@ final class TransactionOffsets {
                         version >= JOINS_SINCE)
                 .thenCompose(confirmation -> switch (confirmation) {
                     case Confirmation.Open(var number) ->
-                        commit(request, offsets, new GroupRequest.Transaction(request.producerId(), number));
+                        commit(
+                                groups.from(context),
+                                request,
+                                offsets,
+                                new GroupRequest.Transaction(request.producerId(), number));
                     case Confirmation.NotOpen() ->
                         throw (version >= ABORTABLE_SINCE
                                         ? Errors.TRANSACTION_ABORTABLE
@@ -116,21 +120,19 @@ final class TransactionOffsets {
     }
 
     /// The request does not say which kind of group it is for: it is tried as a classic member's first.
-    private CompletableFuture<GroupReply> commit(
+    private static CompletableFuture<GroupReply> commit(
+            GroupCalls groups,
             TxnOffsetCommitRequestData request,
             List<GroupRequest.OffsetCommit> offsets,
             GroupRequest.Transaction transaction) {
         var group = new GroupId(request.groupId());
         var member = new MemberId(request.memberId());
         var epoch = request.generationId();
-        var instance = Optional.ofNullable(request.groupInstanceId()).map(InstanceId::new);
-        var by = epoch < 0
-                ? Optional.<ClassicRequest.Ref>empty()
-                : Optional.of(new ClassicRequest.Ref(member, epoch, instance));
+        var by = CommitRequests.committer(member, epoch, request.groupInstanceId());
         return groups.ask(new ClassicRequest.Commit(group, by, offsets, Optional.of(transaction)))
                 .exceptionallyCompose(failure -> {
                     var error = GroupErrors.of(failure);
-                    return by.isPresent() && error instanceof UnknownMemberIdException
+                    return epoch >= 0 && error instanceof UnknownMemberIdException
                             ? groups.ask(new GroupRequest.CommitOffsets(
                                     group,
                                     Optional.of(new GroupRequest.MemberRef(member, epoch)),

@@ -38,7 +38,9 @@ public enum Feature {
     /// Brokers keep transactions together, write their markers, and hold their offsets back until they end.
     TRANSACTIONS(2, "Records of several partitions, and offsets of a group, can be written all or not at all."),
     /// The metadata keep users, tokens, access rules and quotas.
-    ACCESS(2, "Users, tokens, access rules and quotas can be kept in the cluster.");
+    ACCESS(2, "Users, tokens, access rules and quotas can be kept in the cluster."),
+    /// Coordinators of groups store negative offsets, at which those of older versions stop loading.
+    NEGATIVE_OFFSETS(3, "Kafka clients can commit negative offsets, as KafkaJS does to reset a group.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

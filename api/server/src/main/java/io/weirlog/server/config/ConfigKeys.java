@@ -302,6 +302,24 @@ public final class ConfigKeys {
             Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 4 / MIB * MIB)),
             "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
                     + " of the heap. Each user gets a share of it.");
+    public static final ConfigKey<Integer> GROUP_MAX_SIZE =
+            key("group.max.size", ConfigTypes.integer(1, 10_000), "1000", "How many members a group may have.");
+    public static final ConfigKey<Integer> GROUP_MIN_SESSION_TIMEOUT_MS = key(
+            "group.min.session.timeout.ms",
+            ConfigTypes.integer(1_000, 10_000),
+            "1000",
+            "The shortest session timeout that a member of a group may ask for.");
+    public static final ConfigKey<Integer> GROUP_MAX_SESSION_TIMEOUT_MS = key(
+            "group.max.session.timeout.ms",
+            ConfigTypes.integer(45_000, 86_400_000),
+            "1800000",
+            "The longest session timeout that a member of a group may ask for.");
+    public static final ConfigKey<Integer> OFFSETS_RETENTION_MINUTES = key(
+            "offsets.retention.minutes",
+            ConfigTypes.integer(1, Integer.MAX_VALUE),
+            "10080",
+            "How long committed offsets stay after the last member of their group left, or after the commit if that"
+                    + " is later.");
     public static final ConfigKey<Integer> MAX_FETCH_BYTES = key(
             "max.fetch.bytes",
             ConfigTypes.bytesInt(64 * 1024, 256 * MIB),
@@ -459,6 +477,10 @@ public final class ConfigKeys {
             REQUEST_MEMORY_BYTES,
             REQUEST_MEMORY_PERCENT_PER_ADDRESS,
             COORDINATOR_MEMORY_BYTES,
+            GROUP_MAX_SIZE,
+            GROUP_MIN_SESSION_TIMEOUT_MS,
+            GROUP_MAX_SESSION_TIMEOUT_MS,
+            OFFSETS_RETENTION_MINUTES,
             MAX_FETCH_BYTES,
             PRODUCE_MAX_IN_FLIGHT_APPENDS,
             RELAY_MAX_IN_FLIGHT,

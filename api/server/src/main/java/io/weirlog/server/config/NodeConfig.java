@@ -312,12 +312,15 @@ public record NodeConfig(
     /// Bounds on the state of coordinators.
     ///
     /// @param memoryBytes the heap for groups and transactions together
-    public record Coordination(long memoryBytes) {
+    public record Coordination(long memoryBytes, GroupLimits groups) {
         /// The heap for groups, and again for transactions.
         public long memoryBytesPerKind() {
             return memoryBytes / 2;
         }
     }
+
+    /// Bounds on each consumer group.
+    public record GroupLimits(int membersMax, int sessionMillisMin, int sessionMillisMax, Duration offsetsRetention) {}
 
     /// Bounds on what clients take, all together or those at one address.
     ///

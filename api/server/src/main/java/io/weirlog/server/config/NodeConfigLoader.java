@@ -310,7 +310,13 @@ public final class NodeConfigLoader {
     }
 
     private static NodeConfig.Coordination coordination(Map<String, Setting> settings) {
-        return new NodeConfig.Coordination(value(settings, ConfigKeys.COORDINATOR_MEMORY_BYTES));
+        return new NodeConfig.Coordination(
+                value(settings, ConfigKeys.COORDINATOR_MEMORY_BYTES),
+                new NodeConfig.GroupLimits(
+                        value(settings, ConfigKeys.GROUP_MAX_SIZE),
+                        value(settings, ConfigKeys.GROUP_MIN_SESSION_TIMEOUT_MS),
+                        value(settings, ConfigKeys.GROUP_MAX_SESSION_TIMEOUT_MS),
+                        Duration.ofMinutes(value(settings, ConfigKeys.OFFSETS_RETENTION_MINUTES))));
     }
 
     private static Optional<NodeConfig.KafkaPort> kafka(Map<String, Setting> settings) {

@@ -1,13 +1,13 @@
 package io.weirlog.server.consume;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.group.NegativeOffsets;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.AssignedPartition;
 import io.weirlog.v1.CommittedOffset;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.StartPosition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -97,7 +96,7 @@ final class GroupReading implements GroupMembership.Stream {
         var answer = new CompletableFuture<List<GroupBeginnings.Found>>();
         var _ = subscriptions
                 .begin(beginnings, mayAsk)
-                .thenAccept(begun -> stream.execute(() -> answer.complete(found(begun, committed.keySet()))));
+                .thenAccept(begun -> stream.execute(() -> answer.complete(found(begun, committed))));
         return answer;
     }
 
@@ -105,10 +104,7 @@ final class GroupReading implements GroupMembership.Stream {
         var lastEpoch = offset.filter(CommittedOffset::hasLeaderEpoch)
                 .map(known -> OptionalInt.of(known.getLeaderEpoch()))
                 .orElseGet(OptionalInt::empty);
-        var start = offset.map(known -> StartPosition.newBuilder()
-                        .setOffset(known.getNextOffset())
-                        .build())
-                .orElseGet(initial::getStart);
+        var start = offset.map(NegativeOffsets::position).orElseGet(initial::getStart);
         var cursor = new Cursor(
                 ++lastAssignment,
                 subscriptions.name(partition),
@@ -119,13 +115,15 @@ final class GroupReading implements GroupMembership.Stream {
         return new Subscriptions.Beginning(cursor, start);
     }
 
-    private List<GroupBeginnings.Found> found(Subscriptions.Begun begun, Set<TopicPartition> committed) {
+    private List<GroupBeginnings.Found> found(
+            Subscriptions.Begun begun, Map<TopicPartition, CommittedOffset> committed) {
         Map<Integer, Problem> problems = new HashMap<>();
         begun.problems().forEach(problem -> problems.put(problem.getAssignment(), problem.getProblem()));
         List<GroupBeginnings.Found> all = new ArrayList<>();
         for (int i = 0; i < begun.cursors().size(); i++) {
             var cursor = begun.cursors().get(i);
-            var isStart = !committed.contains(cursor.id) && timeChangesTheStart();
+            var offset = committed.get(cursor.id);
+            var isStart = offset == null ? timeChangesTheStart() : NegativeOffsets.isLatest(offset);
             if (isStart && cursor.unresolvedStart != null && !cursor.halted) {
                 continue; // Nobody can tell it now.
             }

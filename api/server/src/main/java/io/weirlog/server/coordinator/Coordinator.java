@@ -86,6 +86,11 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         return leadership;
     }
 
+    /// The partition as people know it, such as `__offsets-3`.
+    private String name() {
+        return kind.topic().name() + "-" + leadership.partition().partition();
+    }
+
     /// Any thread.
     boolean hasEnded() {
         return ended;
@@ -178,14 +183,14 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             end("its log was closed while it was read");
             return;
         } catch (IOException | MalformedBatchException | InvariantViolation e) {
-            LOG.error("the {} of {} cannot be loaded", many, leadership.partition(), e);
+            LOG.error("the {} of {} cannot be loaded", many, name(), e);
             end("its " + many + " could not be loaded: see the broker's log");
             return;
         }
         LOG.info(
                 "the {} of {} are loaded up to offset {} in epoch {}, after {} ms",
                 many,
-                leadership.partition(),
+                name(),
                 log.end(),
                 leadership.epoch(),
                 TimeUnit.NANOSECONDS.toMillis(surroundings.clock().nanoTime() - beginNanos));
@@ -233,7 +238,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             carryOut(current, machine.step(event));
             machine.nextTickMillis().ifPresent(millis -> ticks.schedule(millis, now().monotonicMillis()));
         } catch (InvariantViolation e) {
-            LOG.error("the {} of {} contradict themselves", kind.subject().many(), leadership.partition(), e);
+            LOG.error("the {} of {} contradict themselves", kind.subject().many(), name(), e);
             end(String.valueOf(e.getMessage()));
         }
     }
@@ -293,7 +298,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         try {
             action.run();
         } catch (RuntimeException e) {
-            LOG.error("the coordinator of {} failed", leadership.partition(), e);
+            LOG.error("the coordinator of {} failed", name(), e);
             end("it failed: " + e.getMessage());
         }
     }
@@ -307,7 +312,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         ended = true;
         var since = unready.isOver() ? surroundings.clock().nanoTime() : unready.sinceNanos();
         unready = new Unready(since, "it begins anew, since the last time " + why);
-        LOG.info("the coordinator of {} in epoch {} ends: {}", leadership.partition(), leadership.epoch(), why);
+        LOG.info("the coordinator of {} in epoch {} ends: {}", name(), leadership.epoch(), why);
         ticks.cancel();
         memory.close();
         var current = active;

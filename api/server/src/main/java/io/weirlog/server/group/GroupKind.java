@@ -42,7 +42,12 @@ final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
 
     @Override
     public CoordinatorMachine<GroupRequest, GroupReply> newMachine(MemoryBudget memory) {
-        return new GroupMachineAdapter(new GroupMachine(config), () -> topics);
+        return new GroupMachineAdapter(new GroupMachine(config, memory), () -> topics);
+    }
+
+    @Override
+    public long memoryBytes() {
+        return config.memoryBytes();
     }
 
     @Override
@@ -75,6 +80,7 @@ final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
                     GroupRequest.DeleteOffsets _,
                     GroupRequest.DeleteGroup _,
                     GroupRequest.EndTransaction _ -> true;
+            case GroupRequest.From(var _, var inner) -> needsCommit(inner);
             case GroupRequest.Classic(var classic) -> classic instanceof ClassicRequest.Commit;
             case GroupRequest.Heartbeat _,
                     GroupRequest.Join _,

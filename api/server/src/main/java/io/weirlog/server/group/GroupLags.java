@@ -47,11 +47,7 @@ final class GroupLags {
 
     /// Where the group reads on; without a commit it would begin at the front, as far as anybody here knows.
     private static StartPosition next(GroupOffset offset) {
-        return offset.hasCommitted()
-                ? StartPosition.newBuilder()
-                        .setOffset(offset.getCommitted().getNextOffset())
-                        .build()
-                : EARLIEST;
+        return offset.hasCommitted() ? NegativeOffsets.position(offset.getCommitted()) : EARLIEST;
     }
 
     private static ListOffsetsPartition query(GroupOffset offset, StartPosition position) {
@@ -94,12 +90,16 @@ final class GroupLags {
         var latest = listed.next();
         var at = listed.next();
         var answer = offset.toBuilder();
+        if (offset.hasCommitted()) {
+            NegativeOffsets.resolved(offset.getCommitted(), earliest, latest)
+                    .ifPresentOrElse(answer::setCommitted, answer::clearCommitted);
+        }
         if (earliest.hasOffset()) {
             answer.setLogStartOffset(earliest.getOffset());
         }
         if (latest.hasOffset()) {
             answer.setHighWatermark(latest.getOffset());
-            var next = offset.hasCommitted() ? offset.getCommitted().getNextOffset() : earliest.getOffset();
+            var next = answer.hasCommitted() ? answer.getCommitted().getNextOffset() : earliest.getOffset();
             var lag = Math.max(0, latest.getOffset() - Math.max(next, earliest.getOffset()));
             answer.setLagRecords(lag);
             // What was committed may be deleted by now: then the first record that is left counts.

@@ -30,6 +30,9 @@ import java.util.concurrent.TimeUnit;
 final class GroupListing {
     private static final int PAGE_SIZE_DEFAULT = 500;
     private static final int PAGE_SIZE_MAX = 5_000;
+    /// Kafka clients may use the empty group id, but the empty token ends a listing.
+    private static final String AFTER_EMPTY_ID = "\0";
+
     private static final long WAIT_MILLIS_MAX = 5_000;
 
     private final TopicLookup topics;
@@ -174,7 +177,8 @@ final class GroupListing {
         var answer = ListGroupsResponse.newBuilder();
         groups.stream().limit(size).forEach(answer::addGroups);
         if (groups.size() > size) {
-            answer.setNextPageToken(answer.getGroups(size - 1).getGroupId());
+            var last = answer.getGroups(size - 1).getGroupId();
+            answer.setNextPageToken(last.isEmpty() ? AFTER_EMPTY_ID : last);
         } else {
             end.ifPresent(answer::setNextPageToken);
         }

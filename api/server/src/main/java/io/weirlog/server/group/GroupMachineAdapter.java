@@ -17,13 +17,20 @@ import io.weirlog.server.group.core.Outcome;
 import io.weirlog.server.group.core.RefusalReason;
 import io.weirlog.server.group.core.Ticket;
 import io.weirlog.server.group.core.Topics;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A [GroupMachine] as its coordinator runs it: with encoded records.
 final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, GroupReply> {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupMachineAdapter.class);
+    private static final long LOG_INTERVAL_MILLIS = 60_000;
+
     private final GroupMachine machine;
     private final Supplier<Topics> topics;
+    private long quietUntilMillis = Long.MIN_VALUE;
 
     /// @param topics the newest that this broker knows, made once for all machines
     GroupMachineAdapter(GroupMachine machine, Supplier<Topics> topics) {
@@ -39,8 +46,36 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     @Override
     public Decision<GroupReply> step(CoordinatorEvent<GroupRequest> event) {
         var isHeartbeat = event instanceof CoordinatorEvent.Requested<GroupRequest> requested
-                && requested.request() instanceof GroupRequest.Classic(ClassicRequest.Heartbeat _);
-        return decision(machine.step(groupEvent(event)), isHeartbeat);
+                && requested.request().bare() instanceof GroupRequest.Classic(ClassicRequest.Heartbeat _);
+        var outcome = machine.step(groupEvent(event));
+        logLimit(outcome, event.now());
+        return decision(outcome, isHeartbeat);
+    }
+
+    /// Most answers of Kafka's protocol have no message, so only the log can name the limit and the user.
+    private void logLimit(Outcome outcome, Moment now) {
+        if (now.monotonicMillis() < quietUntilMillis) {
+            return;
+        }
+        for (var answer : outcome.answers()) {
+            var limit = limit(answer.reply());
+            if (limit.isPresent()) {
+                LOG.warn("a request about a group is refused: {}", limit.get().message());
+                quietUntilMillis = now.monotonicMillis() + LOG_INTERVAL_MILLIS;
+                return;
+            }
+        }
+    }
+
+    private static Optional<GroupReply.Refused> limit(GroupReply reply) {
+        if (reply instanceof GroupReply.PartitionResults(var results)) {
+            return results.stream()
+                    .flatMap(result -> result.flatMap(GroupMachineAdapter::limit).stream())
+                    .findFirst();
+        }
+        return reply instanceof GroupReply.Refused refused && refused.reason() == RefusalReason.LIMIT_REACHED
+                ? Optional.of(refused)
+                : Optional.empty();
     }
 
     /// Members of classic groups are in no record, and one that names a generation was told of it once that was

@@ -205,7 +205,8 @@ public final class GroupRecordCodec {
                 .setAssignor(assignor(meta.assignor()))
                 .setMetadataIndex(meta.metadataIndex())
                 .setMemberCount(meta.classicMembers())
-                .setSessionTimeoutMillisMax(meta.sessionMillisMax());
+                .setSessionTimeoutMillisMax(meta.sessionMillisMax())
+                .setUser(meta.user());
         meta.requests().forEach(request -> record.addRequestIds(GroupRequests.bytes(request)));
         meta.replacedMembers().forEach(member -> record.addReplacedMemberIds(member.value()));
         meta.emptySinceMillis().ifPresent(record::setEmptySinceMillis);
@@ -225,7 +226,8 @@ public final class GroupRecordCodec {
                         .toList(),
                 record.getMemberCount(),
                 record.getSessionTimeoutMillisMax(),
-                replaced);
+                replaced,
+                record.getUser());
     }
 
     private static GroupMemberRecord value(MemberTerms terms) {

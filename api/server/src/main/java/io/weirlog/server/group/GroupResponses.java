@@ -1,5 +1,7 @@
 package io.weirlog.server.group;
 
+import static io.weirlog.server.group.core.CommittedOffset.EARLIEST;
+
 import com.google.protobuf.Duration;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
@@ -31,7 +33,9 @@ import io.weirlog.v1.OffsetResetResult;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.SetOffsetsRequest;
 import io.weirlog.v1.SetOffsetsResponse;
+import io.weirlog.v1.TopicPartitions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -99,8 +103,8 @@ final class GroupResponses {
             var reset = request.getOffsets(i);
             var result =
                     OffsetResetResult.newBuilder().setTopic(reset.getTopic()).setPartition(reset.getPartition());
-            results.get(i).previous().ifPresent(result::setOldOffset);
-            results.get(i).now().ifPresent(result::setNewOffset);
+            results.get(i).previous().stream().filter(offset -> offset >= 0).forEach(result::setOldOffset);
+            results.get(i).now().stream().filter(offset -> offset >= 0).forEach(result::setNewOffset);
             results.get(i)
                     .refused()
                     .ifPresent(refused -> result.setProblem(
@@ -114,21 +118,27 @@ final class GroupResponses {
         var response = FetchOffsetsResponse.newBuilder().setCoordinator(coordinator);
         ((GroupReply.Offsets) reply)
                 .offsets()
-                .forEach((partition, offset) -> response.addOffsets(offset(partition, offset, image)));
+                .forEach((partition, offset) -> offset(partition, offset, image).ifPresent(response::addOffsets));
         return response.build();
     }
 
-    private static CommittedOffset offset(
+    /// Empty for a negative offset that stands for no position. [NegativeOffsets] completes the other negative ones.
+    private static Optional<CommittedOffset> offset(
             TopicPartition partition, io.weirlog.server.group.core.CommittedOffset offset, MetadataImage image) {
+        if (offset.nextOffset() < EARLIEST) {
+            return Optional.empty();
+        }
         var message = CommittedOffset.newBuilder()
                 .setTopic(GroupTopics.name(partition.topicId(), image))
                 .setTopicId(TopicLookup.bytes(partition.topicId()))
                 .setPartition(partition.partition())
-                .setNextOffset(offset.nextOffset())
                 .setNote(offset.note())
                 .setCommitTime(RecordCodec.timestamp(offset.commitMillis()));
+        if (offset.nextOffset() < 0) {
+            return Optional.of(message.setNegativeOffset(offset.nextOffset()).build());
+        }
         offset.leaderEpoch().ifPresent(message::setLeaderEpoch);
-        return message.build();
+        return Optional.of(message.setNextOffset(offset.nextOffset()).build());
     }
 
     static GroupSummary summary(GroupReply.GroupSummary summary, Leader coordinator) {
@@ -177,7 +187,9 @@ final class GroupResponses {
                     .forEach(partition -> owners.put(partition, member.member().value()));
         }
         for (var member : group.classicMembers()) {
-            response.addMembers(member(member, group.summary().epoch()));
+            var assigned = ConsumerAssignments.of(member, image);
+            response.addMembers(member(member, group.summary().epoch(), GroupTopics.messages(assigned, image)));
+            assigned.forEach(partition -> owners.put(partition, member.member().value()));
         }
         var partitions = new TreeSet<>(owners.keySet());
         partitions.addAll(group.offsets().keySet());
@@ -188,7 +200,8 @@ final class GroupResponses {
                     .setPartition(partition.partition())
                     .setMemberId(owners.getOrDefault(partition, ""));
             Optional.ofNullable(group.offsets().get(partition))
-                    .ifPresent(committed -> offset.setCommitted(offset(partition, committed, image)));
+                    .flatMap(committed -> offset(partition, committed, image))
+                    .ifPresent(offset::setCommitted);
             response.addOffsets(offset);
         }
         return response.build();
@@ -217,13 +230,16 @@ final class GroupResponses {
                 .build();
     }
 
-    /// A member of a classic group, as far as this API has words for it: what it is assigned is the members' own.
-    private static GroupMember member(ClassicReply.MemberDescription member, int generation) {
+    /// A member of a classic group, as far as this API has words for it.
+    private static GroupMember member(
+            ClassicReply.MemberDescription member, int generation, List<TopicPartitions> assigned) {
         var terms = member.terms();
         return GroupMember.newBuilder()
                 .setMemberId(member.member().value())
                 .setInstanceId(terms.instance().map(InstanceId::value).orElse(""))
                 .setMemberEpoch(generation)
+                .addAllAssigned(assigned)
+                .addAllTarget(assigned)
                 .setSubscription(MemberSubscription.newBuilder()
                         .addAllTopics(terms.topics())
                         .setClientId(terms.clientId())

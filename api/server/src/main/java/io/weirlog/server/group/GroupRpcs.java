@@ -2,9 +2,11 @@ package io.weirlog.server.group;
 
 import io.grpc.MethodDescriptor;
 import io.weirlog.server.coordinator.CoordinatorCall;
+import io.weirlog.server.group.core.Caller;
 import io.weirlog.server.group.core.GroupId;
 import io.weirlog.server.group.core.GroupReply;
 import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.request.Origin;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.DeleteGroupRequest;
@@ -108,6 +110,15 @@ final class GroupRpcs {
             Function<M, Routing> routing,
             CoordinatorCall.Reader<M, GroupRequest> reader,
             CoordinatorCall.Writer<M, A, GroupReply> writer) {
-        return new CoordinatorCall<>(rpc, group, routing, reader, writer);
+        return new CoordinatorCall<>(
+                rpc, group, routing, (message, image) -> fromClient(reader.read(message, image)), writer);
+    }
+
+    /// Calls keep their [Origin] on the way to the coordinator, also from one broker to another.
+    private static CoordinatorCall.Read<GroupRequest> fromClient(CoordinatorCall.Read<GroupRequest> read) {
+        return read instanceof CoordinatorCall.Read.Request<GroupRequest>(var request)
+                ? new CoordinatorCall.Read.Request<>(new GroupRequest.From(
+                        Caller.grpc(Origin.current().client().principalName()), request))
+                : read;
     }
 }

@@ -20,6 +20,7 @@ import io.weirlog.server.internal.TopicOpenings;
 import io.weirlog.server.produce.OpenTransactions;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -91,7 +92,12 @@ public final class Groups implements AutoCloseable {
                 coordinator(),
                 OffsetCommits.ASK_MILLIS_MAX);
         this.api = new GroupsApi(
-                calls, listing, lags, commits, new OffsetResets(topics, calls, ways.ends(), InstantSource.system()));
+                calls,
+                listing,
+                lags,
+                new NegativeOffsets(ways.ends()),
+                commits,
+                new OffsetResets(topics, calls, ways.ends(), InstantSource.system()));
     }
 
     private OffsetCommits.Coordinator coordinator() {
@@ -107,8 +113,9 @@ public final class Groups implements AutoCloseable {
                 return named.hasTransaction()
                         ? confirmations
                                 .confirmed(named)
-                                .thenCompose(
-                                        confirmed -> calls.call(GroupRpcs.COMMIT_OFFSETS, confirmed, waitMillisMax))
+                                .thenComposeAsync(
+                                        confirmed -> calls.call(GroupRpcs.COMMIT_OFFSETS, confirmed, waitMillisMax),
+                                        Origin.keptBy(Runnable::run))
                         : calls.call(GroupRpcs.COMMIT_OFFSETS, named, waitMillisMax);
             }
 

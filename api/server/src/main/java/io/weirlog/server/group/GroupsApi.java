@@ -31,6 +31,7 @@ public final class GroupsApi extends GroupsTranslation {
     private final CoordinatorCalls<GroupRequest, GroupReply> calls;
     private final GroupListing listing;
     private final GroupLags lags;
+    private final NegativeOffsets negatives;
     private final OffsetCommits commits;
     private final OffsetResets resets;
 
@@ -38,11 +39,13 @@ public final class GroupsApi extends GroupsTranslation {
             CoordinatorCalls<GroupRequest, GroupReply> calls,
             GroupListing listing,
             GroupLags lags,
+            NegativeOffsets negatives,
             OffsetCommits commits,
             OffsetResets resets) {
         this.calls = calls;
         this.listing = listing;
         this.lags = lags;
+        this.negatives = negatives;
         this.commits = commits;
         this.resets = resets;
     }
@@ -94,7 +97,11 @@ public final class GroupsApi extends GroupsTranslation {
     @Override
     public void fetchOffsets(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> response) {
         var rights = CallRights.current();
-        tell(call(GroupRpcs.FETCH_OFFSETS, request).thenApply(offsets -> SeenOffsets.of(offsets, rights)), response);
+        tell(
+                call(GroupRpcs.FETCH_OFFSETS, request)
+                        .thenApply(offsets -> SeenOffsets.of(offsets, rights))
+                        .thenCompose(negatives::resolved),
+                response);
     }
 
     @Override

@@ -53,19 +53,20 @@ public final class LocalGroups {
     /// The answer comes in the coordinator's turn, which must not be held up. It may take as long as replicas are
     /// missing, so whoever waits needs a deadline.
     public CompletableFuture<Answer<GroupReply>> ask(GroupRequest request) {
-        return switch (request) { // No default: a new request must not compile until it has its way.
+        return switch (request.bare()) { // No default: a new request must not compile until it has its way.
+            case GroupRequest.From _ -> throw new IllegalStateException("a bare request has no sender");
             case GroupRequest.ListGroups list -> list(list);
-            case GroupRequest.Join join -> ask(join.group(), join);
-            case GroupRequest.Heartbeat heartbeat -> ask(heartbeat.group(), heartbeat);
-            case GroupRequest.Leave leave -> ask(leave.group(), leave);
-            case GroupRequest.RemoveInstance remove -> ask(remove.group(), remove);
-            case GroupRequest.CommitOffsets commit -> ask(commit.group(), commit);
-            case GroupRequest.FetchOffsets fetch -> ask(fetch.group(), fetch);
-            case GroupRequest.Classic classic -> ask(classic.request().group(), classic);
-            case GroupRequest.DescribeGroup describe -> ask(describe.group(), describe);
-            case GroupRequest.DeleteGroup delete -> ask(delete.group(), delete);
-            case GroupRequest.DeleteOffsets delete -> ask(delete.group(), delete);
-            case GroupRequest.SetOffsets set -> ask(set.group(), set);
+            case GroupRequest.Join join -> ask(join.group(), request);
+            case GroupRequest.Heartbeat heartbeat -> ask(heartbeat.group(), request);
+            case GroupRequest.Leave leave -> ask(leave.group(), request);
+            case GroupRequest.RemoveInstance remove -> ask(remove.group(), request);
+            case GroupRequest.CommitOffsets commit -> ask(commit.group(), request);
+            case GroupRequest.FetchOffsets fetch -> ask(fetch.group(), request);
+            case GroupRequest.Classic classic -> ask(classic.request().group(), request);
+            case GroupRequest.DescribeGroup describe -> ask(describe.group(), request);
+            case GroupRequest.DeleteGroup delete -> ask(delete.group(), request);
+            case GroupRequest.DeleteOffsets delete -> ask(delete.group(), request);
+            case GroupRequest.SetOffsets set -> ask(set.group(), request);
             // It is for a partition, not for a group: see [Groups#endOffsets].
             case GroupRequest.EndTransaction _ -> CompletableFuture.completedFuture(new Answer.NotCoordinator<>());
         };

@@ -3,6 +3,7 @@ package io.weirlog.server.group;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.group.core.GroupConfig;
+import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -110,17 +111,18 @@ final class OffsetCommits {
         var turn = former == null
                 ? CompletableFuture.completedFuture(true)
                 : former.handle((_, _) -> true).completeOnTimeout(true, waitMillisMax, TimeUnit.MILLISECONDS);
-        var _ = turn.thenCompose(_ -> ask(request, waitMillisMax)).whenComplete((response, failure) -> {
-            asking.remove(committer, answer);
-            if (failure == null) {
-                answer.complete(response);
-            } else {
-                answer.completeExceptionally(
-                        failure instanceof CompletionException && failure.getCause() != null
-                                ? failure.getCause()
-                                : failure);
-            }
-        });
+        var _ = turn.thenComposeAsync(_ -> ask(request, waitMillisMax), Origin.keptBy(Runnable::run))
+                .whenComplete((response, failure) -> {
+                    asking.remove(committer, answer);
+                    if (failure == null) {
+                        answer.complete(response);
+                    } else {
+                        answer.completeExceptionally(
+                                failure instanceof CompletionException && failure.getCause() != null
+                                        ? failure.getCause()
+                                        : failure);
+                    }
+                });
         return answer;
     }
 
@@ -147,7 +149,9 @@ final class OffsetCommits {
         return ends.list(queries)
                 .copy()
                 .completeOnTimeout(List.of(), askMillisMax, TimeUnit.MILLISECONDS)
-                .thenCompose(listed -> commitOthers(request, refused(suspects, listed), waitMillisMax));
+                .thenComposeAsync(
+                        listed -> commitOthers(request, refused(suspects, listed), waitMillisMax),
+                        Origin.keptBy(Runnable::run));
     }
 
     private static ListOffsetsPartition query(Suspect suspect) {

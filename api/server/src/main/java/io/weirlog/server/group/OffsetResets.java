@@ -6,6 +6,7 @@ import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.group.core.GroupReply;
 import io.weirlog.server.group.core.GroupRequest;
 import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.RecordCodec;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
@@ -52,6 +53,7 @@ final class OffsetResets {
     /// One partition to set, with what was found for it so far.
     private static final class Wanted {
         final OffsetReset reset;
+        Optional<CommittedOffset> committed = Optional.empty();
         OptionalLong old = OptionalLong.empty();
         OptionalLong found = OptionalLong.empty();
         Optional<Problem> problem = Optional.empty();
@@ -74,11 +76,10 @@ final class OffsetResets {
         }
         return committed(request.getGroupId(), waitMillisMax)
                 .thenCompose(old -> {
-                    wanted.forEach(one -> Optional.ofNullable(old.get(one.key()))
-                            .ifPresent(offset -> one.old = OptionalLong.of(offset)));
+                    wanted.forEach(one -> one.committed = Optional.ofNullable(old.get(one.key())));
                     return lookedUp(wanted);
                 })
-                .thenCompose(_ -> setFound(request, wanted, waitMillisMax));
+                .thenComposeAsync(_ -> setFound(request, wanted, waitMillisMax), Origin.keptBy(Runnable::run));
     }
 
     /// Names every partition.
@@ -111,14 +112,14 @@ final class OffsetResets {
                 : IntStream.range(0, topic.partitions().size());
     }
 
-    private CompletableFuture<Map<String, Long>> committed(String group, long waitMillisMax) {
+    private CompletableFuture<Map<String, CommittedOffset>> committed(String group, long waitMillisMax) {
         var request = FetchOffsetsRequest.newBuilder().setGroupId(group).build();
         return calls.call(GroupRpcs.FETCH_OFFSETS, request, waitMillisMax)
                 .thenApply(FetchOffsetsResponse::getOffsetsList)
                 .thenApply(offsets -> {
-                    Map<String, Long> all = new HashMap<>();
+                    Map<String, CommittedOffset> all = new HashMap<>();
                     for (CommittedOffset offset : offsets) {
-                        all.put(offset.getTopic() + "/" + offset.getPartition(), offset.getNextOffset());
+                        all.put(offset.getTopic() + "/" + offset.getPartition(), offset);
                     }
                     return all;
                 });
@@ -171,6 +172,9 @@ final class OffsetResets {
     }
 
     private static void decide(Wanted one, ListedOffset earliest, ListedOffset latest, ListedOffset atTime) {
+        one.committed
+                .flatMap(offset -> NegativeOffsets.resolved(offset, earliest, latest))
+                .ifPresent(offset -> one.old = OptionalLong.of(offset.getNextOffset()));
         if (!earliest.hasOffset() || !latest.hasOffset()) {
             one.problem = Optional.of(earliest.hasProblem() ? earliest.getProblem() : latest.getProblem());
             return;
@@ -237,7 +241,8 @@ final class OffsetResets {
                             .setTopic(one.reset.getTopic())
                             .setPartition(one.reset.getPartition())
                             .setProblem(one.problem.orElseThrow());
-            if (one.found.isEmpty()) {
+            if (one.found.isEmpty()
+                    || one.committed.filter(CommittedOffset::hasNegativeOffset).isPresent()) {
                 one.old.ifPresent(result::setOldOffset);
             }
             response.addResults(result);

@@ -1,5 +1,6 @@
 package io.weirlog.server.group;
 
+import com.google.common.base.Throwables;
 import io.weirlog.server.group.core.GroupId;
 import io.weirlog.server.produce.OpenTransactions;
 import io.weirlog.server.produce.OpenTransactions.Confirmation;
@@ -68,7 +69,10 @@ final class TransactionConfirmations {
         }
         return topicCreation
                 .get()
-                .handle((obstacle, failure) -> failure == null ? obstacle : Optional.of(failure.toString()))
+                .handle((obstacle, failure) -> failure == null
+                        ? obstacle
+                        : Optional.of(
+                                String.valueOf(Throwables.getRootCause(failure).getMessage())))
                 .thenCompose(obstacle ->
                         obstacle.isEmpty() && OffsetsTopic.in(topics.image()).isPresent()
                                 ? confirm(transactionalId, producerId, epoch, group, joins)

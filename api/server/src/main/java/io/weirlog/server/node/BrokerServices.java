@@ -308,10 +308,21 @@ final class BrokerServices implements AutoCloseable {
     }
 
     private static GroupConfig groups(NodeConfig config) {
-        return config.network()
-                .kafka()
-                .map(kafka -> GroupConfig.DEFAULT.withInitialRebalanceMillis(kafka.initialRebalanceMillis()))
-                .orElse(GroupConfig.DEFAULT);
+        var defaults = GroupConfig.DEFAULT;
+        var limits = config.coordination().groups();
+        return new GroupConfig(
+                config.coordination().memoryBytesPerKind(),
+                limits.membersMax(),
+                limits.sessionMillisMin(),
+                limits.sessionMillisMax(),
+                defaults.rebalanceMillisMax(),
+                defaults.heartbeatMillis(),
+                limits.offsetsRetention().toMillis(),
+                config.network()
+                        .kafka()
+                        .map(NodeConfig.KafkaPort::initialRebalanceMillis)
+                        .orElse(defaults.initialRebalanceMillis()),
+                defaults.blankGroupMillis());
     }
 
     /// The listeners of other protocols charge their clients themselves, also for their calls to the services.

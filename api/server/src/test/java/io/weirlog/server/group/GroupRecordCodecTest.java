@@ -48,9 +48,11 @@ class GroupRecordCodecTest {
                             List.of(new UUID(5, 6)),
                             3,
                             10_000,
-                            List.of(new MemberId("former")))),
+                            List.of(new MemberId("former")),
+                            "shop")),
             new GroupRecord.GroupChanged(
-                    GROUP, new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of())),
+                    GROUP,
+                    new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of(), "")),
             new GroupRecord.GroupRemoved(GROUP),
             new GroupRecord.MemberChanged(
                     GROUP,
@@ -149,10 +151,11 @@ class GroupRecordCodecTest {
     void valuesWithLaterFieldsBeginLikeThoseWithout() throws MalformedRecordException {
         assertValue(
                 "080710e8071803200c",
-                "2a100000000000000005000000000000000630033a06666f726d657240904e",
+                "2a100000000000000005000000000000000630033a06666f726d657240904e4a0473686f70",
                 new GroupRecord.GroupChanged(
                         GROUP,
-                        new GroupMeta(7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, 0, List.of())),
+                        new GroupMeta(
+                                7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, 0, List.of(), "")),
                 RECORDS.get(0));
         assertValue(
                 "084d10031a0e646f6e6520627920686f73742d31208827280c",
@@ -173,7 +176,7 @@ class GroupRecordCodecTest {
 
     @Test
     void aGenerationWithoutASessionTimeoutIsRead() throws MalformedRecordException {
-        var meta = new GroupMeta(7, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 3, 0, List.of());
+        var meta = new GroupMeta(7, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 3, 0, List.of(), "");
         assertEquals(
                 new GroupRecord.GroupChanged(GROUP, meta),
                 GroupRecordCodec.decode(hex("0a07726561646572731200"), Optional.of(hex("080718013003"))));

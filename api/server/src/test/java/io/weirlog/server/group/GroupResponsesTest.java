@@ -29,7 +29,8 @@ class GroupResponsesTest {
     private static final GroupId GROUP = new GroupId("app");
     private static final MemberId MEMBER = new MemberId("app-1");
 
-    private final GroupMachine machine = new GroupMachine(GroupConfig.DEFAULT.withInitialRebalanceMillis(0));
+    private final GroupMachine machine =
+            new GroupMachine(GroupConfig.DEFAULT.withInitialRebalanceMillis(0), GroupConfig.DEFAULT::memoryBytes);
 
     private Outcome.Answer ask(GroupRequest request) {
         return machine.step(new GroupEvent.Requested(new Now(2_000, 2_000), new Ticket(1), request))

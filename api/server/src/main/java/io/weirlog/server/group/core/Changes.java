@@ -9,19 +9,25 @@ import java.util.TreeSet;
 final class Changes {
     private final GroupStore store;
     private final Now now;
+    private final Caller caller;
     private final List<List<GroupRecord>> parts = new ArrayList<>();
     private List<GroupRecord> part = new ArrayList<>();
     private int records;
     private final List<Outcome.Answer> answers = new ArrayList<>();
     private final NavigableSet<MemberKey> touched = new TreeSet<>();
 
-    Changes(GroupStore store, Now now) {
+    Changes(GroupStore store, Now now, Caller caller) {
+        this.caller = caller;
         this.store = store;
         this.now = now;
     }
 
     Now now() {
         return now;
+    }
+
+    Caller caller() {
+        return caller;
     }
 
     void put(GroupRecord record) {

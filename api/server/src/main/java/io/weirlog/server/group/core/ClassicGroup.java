@@ -31,6 +31,7 @@ import java.util.TreeSet;
 /// begins, whoever names the last one counts as a member, so that nobody loses what it has read and not committed yet.
 final class ClassicGroup {
     private final GroupId id;
+    private final String creator;
     private final GroupStore store;
     private final GroupConfig config;
     private final Rules rules;
@@ -46,8 +47,10 @@ final class ClassicGroup {
     private String rebalanceReason = "";
     private long generationSinceMillis;
 
-    ClassicGroup(GroupId id, GroupStore store, GroupConfig config, Rules rules) {
+    /// @param creator the user who is charged until the group has a record
+    ClassicGroup(GroupId id, String creator, GroupStore store, GroupConfig config, Rules rules) {
         this.id = id;
+        this.creator = creator;
         this.store = store;
         this.config = config;
         this.rules = rules;
@@ -64,7 +67,7 @@ final class ClassicGroup {
     }
 
     private GroupMeta meta() {
-        return store.group(id).map(Group::meta).orElse(GroupMeta.NEW);
+        return store.group(id).map(Group::meta).orElseGet(() -> GroupMeta.of(creator));
     }
 
     /// The longest session timeout in the stored generation. Records of older versions have none.
@@ -84,6 +87,10 @@ final class ClassicGroup {
 
     GroupId id() {
         return id;
+    }
+
+    String creator() {
+        return creator;
     }
 
     State state() {
@@ -253,6 +260,15 @@ final class ClassicGroup {
             assign(sync.assignments(), changes);
         }
         return Optional.empty();
+    }
+
+    /// The bytes that the request adds to the group: only the leader's assignments for a new generation are kept.
+    long assignedBytes(ClassicRequest.Sync sync) {
+        return state == State.COMPLETING_REBALANCE && isLeader(sync.member().member())
+                ? sync.assignments().values().stream()
+                        .mapToLong(OpaqueBytes::size)
+                        .sum()
+                : 0;
     }
 
     /// A member that the leader left out has nothing.

@@ -2,6 +2,7 @@ package io.weirlog.server.group.core;
 
 import io.weirlog.server.coordinator.Timetable;
 import io.weirlog.server.group.core.ClassicReply.State;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -15,17 +16,15 @@ import java.util.function.Predicate;
 final class ClassicGroups {
     private final GroupConfig config;
     private final GroupStore store;
+    private final GroupMemory memory;
     private final Rules rules;
     private final NavigableMap<GroupId, ClassicGroup> groups = new TreeMap<>();
     private final Timetable<GroupId> deadlines = new Timetable<>();
-    /// What each group keeps in memory.
-    private final NavigableMap<GroupId, Long> bytes = new TreeMap<>();
 
-    private long allBytes;
-
-    ClassicGroups(GroupConfig config, GroupStore store, Rules rules) {
+    ClassicGroups(GroupConfig config, GroupStore store, GroupMemory memory, Rules rules) {
         this.config = config;
         this.store = store;
+        this.memory = memory;
         this.rules = rules;
     }
 
@@ -34,10 +33,10 @@ final class ClassicGroups {
         store.groups().values().stream()
                 .filter(group -> group.members().isEmpty() && group.meta().hasMembers())
                 .forEach(group -> {
-                    var classic = new ClassicGroup(group.id(), store, config, rules);
+                    var classic = new ClassicGroup(group.id(), group.meta().user(), store, config, rules);
                     classic.awaitReturn(now);
                     groups.put(group.id(), classic);
-                    deadlines.set(group.id(), classic.dueAtMillis());
+                    schedule(classic);
                 });
     }
 
@@ -103,15 +102,16 @@ final class ClassicGroups {
 
     private void schedule(ClassicGroup group) {
         var id = group.id();
-        allBytes -= Optional.ofNullable(bytes.remove(id)).orElse(0L);
         if (group.state() == State.DEAD) {
             groups.remove(id);
             deadlines.remove(id);
+            memory.countClassic(id, group.creator(), 0);
             return;
         }
-        var now = group.members().bytes();
-        bytes.put(id, now);
-        allBytes += now;
+        memory.countClassic(
+                id,
+                group.creator(),
+                Footprints.classicGroup(id) + group.members().bytes());
         deadlines.set(id, group.dueAtMillis());
     }
 
@@ -122,14 +122,17 @@ final class ClassicGroups {
             return Optional.of(ClassicRefusals.otherKind(id));
         }
         var known = Optional.ofNullable(groups.get(id));
-        var former = known.flatMap(group -> group.members().get(join.member())).map(ClassicMember::bytes);
-        if (allBytes - former.orElse(0L) + join.terms().bytes() > GroupConfig.CLASSIC_BYTES_MAX) {
-            return Optional.of(tooMuch());
+        var group = known.orElseGet(() -> newGroup(id, changes));
+        var former = group.members()
+                .get(join.member())
+                .or(() -> join.terms().instance().flatMap(group.members()::named));
+        long more = Footprints.classicMember(join.member(), join.terms())
+                - former.map(ClassicMember::termsBytes).orElse(0L)
+                + (known.isPresent() ? 0 : Footprints.classicGroup(id));
+        var noRoom = memory.claim(id, more, changes);
+        if (noRoom.isPresent()) {
+            return Optional.of(noRoom.get());
         }
-        if (known.isEmpty() && store.group(id).isEmpty() && hasNoRoom()) {
-            return Optional.of(RequestChecks.limit("groups", config.groupsMax()));
-        }
-        var group = known.orElseGet(() -> new ClassicGroup(id, store, config, rules));
         groups.put(id, group);
         var answer = new ClassicJoin(group, ticket, join, rules, changes).answer();
         settle(group, changes);
@@ -140,36 +143,19 @@ final class ClassicGroups {
         return store.group(id).filter(group -> !group.members().isEmpty()).isPresent();
     }
 
-    /// Groups that have not come to a generation yet are not in the log.
-    private boolean hasNoRoom() {
-        return store.groups().size() + groups.size() >= config.groupsMax()
-                && store.groups().size()
-                                + groups.keySet().stream()
-                                        .filter(id -> store.group(id).isEmpty())
-                                        .count()
-                        >= config.groupsMax();
-    }
-
-    private static GroupReply.Refused tooMuch() {
-        return RequestChecks.refused(
-                RefusalReason.LIMIT_REACHED,
-                "what members say of themselves and assign takes more than %d MiB in one partition of __offsets"
-                        .formatted(GroupConfig.CLASSIC_BYTES_MAX >> 20));
+    private ClassicGroup newGroup(GroupId id, Changes changes) {
+        return new ClassicGroup(id, changes.caller().user(), store, config, rules);
     }
 
     /// The answer, or empty if it waits for the leader's assignments.
     Optional<GroupReply> sync(Ticket ticket, ClassicRequest.Sync sync, Changes changes) {
-        var assigned = sync.assignments().values().stream()
-                .mapToLong(OpaqueBytes::size)
-                .sum();
-        if (allBytes + assigned > GroupConfig.CLASSIC_BYTES_MAX) {
-            return Optional.of(tooMuch());
-        }
         return askAs(
                 sync.member(),
                 sync.group(),
                 group -> {
-                    var answer = group.sync(ticket, sync, changes);
+                    var answer = memory.claim(group.id(), group.assignedBytes(sync), changes)
+                            .<GroupReply>map(refused -> refused)
+                            .or(() -> group.sync(ticket, sync, changes));
                     schedule(group);
                     return answer;
                 },
@@ -183,8 +169,10 @@ final class ClassicGroups {
 
     /// Why the member may not commit; empty if it may. It may until the next generation has begun: it commits what it
     /// has read before it joins again.
-    Optional<GroupReply> commitRefusal(ClassicRequest.Ref member, GroupId id, Changes changes) {
-        return refusalIf(group -> group.state() == State.COMPLETING_REBALANCE, member, id, changes);
+    ///
+    /// @param inTransaction as in Kafka, such a commit does not wait for the assignments: producers would fail
+    Optional<GroupReply> commitRefusal(ClassicRequest.Ref member, GroupId id, boolean inTransaction, Changes changes) {
+        return refusalIf(group -> !inTransaction && group.state() == State.COMPLETING_REBALANCE, member, id, changes);
     }
 
     private Optional<GroupReply> refusalIf(
@@ -216,13 +204,14 @@ final class ClassicGroups {
         return answer;
     }
 
-    GroupReply leave(ClassicRequest.Leave leave, Changes changes) {
+    /// Returns the refusal for each leaver, in their order; empty where it has left.
+    List<Optional<GroupReply.Refused>> leave(ClassicRequest.Leave leave, Changes changes) {
         var id = leave.group();
-        var group = Optional.ofNullable(groups.get(id)).orElseGet(() -> new ClassicGroup(id, store, config, rules));
+        var group = Optional.ofNullable(groups.get(id)).orElseGet(() -> newGroup(id, changes));
         var results = leave.leavers().stream()
                 .map(leaver -> group.leave(leaver, changes))
                 .toList();
         settle(group, changes);
-        return new GroupReply.Classic(new ClassicReply.Left(results));
+        return results;
     }
 }

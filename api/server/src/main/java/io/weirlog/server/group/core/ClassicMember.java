@@ -29,7 +29,7 @@ final class ClassicMember {
     ClassicMember(MemberId id, ClassicTerms terms, long nowMillis) {
         this.id = id;
         this.terms = terms;
-        termsBytes = terms.bytes();
+        termsBytes = Footprints.classicMember(id, terms);
         heardAtMillis = nowMillis;
         lookout = new Lookout(nowMillis);
     }
@@ -64,7 +64,7 @@ final class ClassicMember {
 
     void says(ClassicTerms now) {
         terms = now;
-        termsBytes = now.bytes();
+        termsBytes = Footprints.classicMember(id, now);
     }
 
     /// Whether it has told this coordinator what it can do.
@@ -87,6 +87,11 @@ final class ClassicMember {
 
     void assign(OpaqueBytes own) {
         assignment = own;
+    }
+
+    /// Its memory without the assignment.
+    long termsBytes() {
+        return termsBytes;
     }
 
     /// What it makes the coordinator keep in memory.

@@ -156,7 +156,10 @@ final class ClassicMembers {
     }
 
     long bytes() {
-        return members.values().stream().mapToLong(ClassicMember::bytes).sum();
+        return members.values().stream().mapToLong(ClassicMember::bytes).sum()
+                + expected.keySet().stream()
+                        .mapToLong(Footprints::expectedMember)
+                        .sum();
     }
 
     /// How long members are waited for: as long as the slowest may take.

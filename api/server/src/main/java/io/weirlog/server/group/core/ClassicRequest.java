@@ -74,7 +74,7 @@ public sealed interface ClassicRequest {
     /// Commits offsets by Kafka's rules: the member need not own the partitions. [GroupReply.PartitionResults].
     ///
     /// @param by empty: by nobody. Only groups without members take that, unless it is in a transaction: older
-    ///     clients do not say there who they are
+    ///     clients do not say there who they are. A group without members takes a negative generation for nobody
     /// @param transaction given, the offsets are committed together with it
     record Commit(
             GroupId group,

@@ -32,7 +32,7 @@ public record ClassicTerms(
         topics = Collections.unmodifiableSet(new TreeSet<>(topics));
     }
 
-    /// Roughly what it takes in memory.
+    /// The size of its texts and metadata.
     long bytes() {
         long bytes = (long) clientId.length() + clientHost.length() + protocolType.length();
         for (var protocol : protocols) {

@@ -1,6 +1,5 @@
 package io.weirlog.server.group.core;
 
-import io.weirlog.common.Invariant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -8,6 +7,7 @@ import java.util.UUID;
 
 /// Where a group reads on in one partition.
 ///
+/// @param nextOffset negative only from Kafka clients: [#LATEST], [#EARLIEST], or else no position at all
 /// @param leaderEpoch of the last record read
 /// @param metadataIndex of the metadata that the topic was found in: only newer ones can tell that it is gone
 /// @param request that stored it, if that has an id
@@ -20,9 +20,10 @@ public record CommittedOffset(
         long metadataIndex,
         Optional<UUID> request,
         OptionalLong previous) {
-    public CommittedOffset {
-        Invariant.check(nextOffset >= 0, "negative offset %s", nextOffset);
-    }
+    /// Kafka clients commit it to continue at the end of the partition.
+    public static final long LATEST = -1;
+    /// Kafka clients commit it to continue at the start of the partition.
+    public static final long EARLIEST = -2;
 
     /// The same, committed at another time.
     CommittedOffset at(long otherCommitMillis) {

@@ -68,12 +68,13 @@ final class Descriptions {
 
     GroupReply list(String after, int countMax) {
         var from = new GroupId(after);
-        var ids = new TreeSet<>(store.groups().tailMap(from, false).keySet());
-        ids.addAll(classic.living().tailSet(from, false));
-        return new GroupReply.Listed(ids.stream()
-                .limit(Math.clamp(countMax, 0, GroupConfig.LISTED_GROUPS_MAX))
-                .map(this::summary)
-                .toList());
+        int count = Math.clamp(countMax, 0, GroupConfig.LISTED_GROUPS_MAX);
+        var ids = new TreeSet<>(classic.living().tailSet(from, after.isEmpty()));
+        store.groups().tailMap(from, after.isEmpty()).keySet().stream()
+                .limit(count)
+                .forEach(ids::add);
+        return new GroupReply.Listed(
+                ids.stream().limit(count).map(this::summary).toList());
     }
 
     private GroupReply.GroupSummary summary(GroupId id) {

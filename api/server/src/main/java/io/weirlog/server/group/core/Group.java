@@ -13,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// One group as its records make it. The maps are independent of each other, as the keys in the log are: in a compacted
 /// log the record of a member may come after that of its assignment.
@@ -31,6 +32,8 @@ final class Group {
     /// Who should have each partition; for lookups only, too.
     private final Map<TopicPartition, MemberId> heirs = new HashMap<>();
 
+    private long bytes;
+
     Group(GroupId id) {
         this.id = id;
     }
@@ -41,6 +44,16 @@ final class Group {
 
     GroupMeta meta() {
         return meta.orElse(GroupMeta.NEW);
+    }
+
+    /// False only within the step that creates the group, and within a replay.
+    boolean hasMeta() {
+        return meta.isPresent();
+    }
+
+    /// The heap that the group takes, by [Footprints].
+    long bytes() {
+        return bytes;
     }
 
     NavigableMap<MemberId, MemberTerms> members() {
@@ -117,6 +130,11 @@ final class Group {
                 && pending.isEmpty();
     }
 
+    /// Whether the group has no members of either kind and no offsets. Only its epoch is left.
+    boolean isUnused() {
+        return meta.isPresent() && !meta().hasMembers() && members.isEmpty() && offsets.isEmpty() && pending.isEmpty();
+    }
+
     /// Whether every member owns just what it should.
     boolean isStable() {
         return members.keySet().stream().allMatch(this::isSettled);
@@ -131,28 +149,48 @@ final class Group {
 
     void apply(GroupRecord record) {
         switch (record) {
-            case GroupRecord.GroupChanged(var _, var changed) -> meta = Optional.of(changed);
-            case GroupRecord.GroupRemoved _ -> meta = Optional.empty();
+            case GroupRecord.GroupChanged(var _, var changed) -> setMeta(Optional.of(changed));
+            case GroupRecord.GroupRemoved _ -> setMeta(Optional.empty());
             case GroupRecord.MemberChanged(var _, var member, var terms) -> putMember(member, terms);
             case GroupRecord.MemberRemoved(var _, var member) -> removeMember(member);
             case GroupRecord.TargetChanged(var _, var member, var partitions) -> putTarget(member, partitions);
             case GroupRecord.TargetRemoved(var _, var member) -> removeTarget(member);
             case GroupRecord.CurrentChanged(var _, var member, var current) -> putCurrent(member, current);
             case GroupRecord.CurrentRemoved(var _, var member) -> removeCurrent(member);
-            case GroupRecord.OffsetCommitted(var _, var partition, var offset) -> offsets.put(partition, offset);
-            case GroupRecord.OffsetRemoved(var _, var partition) -> offsets.remove(partition);
+            case GroupRecord.OffsetCommitted(var _, var partition, var offset) ->
+                bytes += bytesOf(offset) - bytesOf(offsets.put(partition, offset));
+            case GroupRecord.OffsetRemoved(var _, var partition) -> bytes -= bytesOf(offsets.remove(partition));
             case GroupRecord.OffsetPending(var _, var producer, var partition, var offset) ->
-                pending.computeIfAbsent(producer, _ -> new TreeMap<>()).put(partition, offset);
+                putPending(producer, partition, offset);
             case GroupRecord.PendingRemoved(var _, var producer, var partition) -> removePending(producer, partition);
             case GroupRecord.TransactionEnded _, GroupRecord.EndForgotten _ ->
                 throw new InvariantViolation("%s is of no group".formatted(record));
         }
     }
 
+    private void setMeta(Optional<GroupMeta> next) {
+        bytes -= meta.map(former -> Footprints.group(id, former)).orElse(0L);
+        meta = next;
+        bytes += next.map(now -> Footprints.group(id, now)).orElse(0L);
+    }
+
+    private long bytesOf(@Nullable CommittedOffset offset) {
+        return offset == null ? 0 : Footprints.offset(id, offset.note());
+    }
+
+    private long bytesOf(@Nullable PendingOffset offset) {
+        return offset == null ? 0 : Footprints.pending(id, offset.offset().note());
+    }
+
+    private void putPending(long producer, TopicPartition partition, PendingOffset offset) {
+        var former = pending.computeIfAbsent(producer, _ -> new TreeMap<>()).put(partition, offset);
+        bytes += bytesOf(offset) - bytesOf(former);
+    }
+
     private void removePending(long producer, TopicPartition partition) {
         var of = pending.get(producer);
         if (of != null) {
-            of.remove(partition);
+            bytes -= bytesOf(of.remove(partition));
             if (of.isEmpty()) {
                 pending.remove(producer);
             }
@@ -162,12 +200,14 @@ final class Group {
     private void putMember(MemberId member, MemberTerms terms) {
         removeMember(member);
         members.put(member, terms);
+        bytes += Footprints.member(id, member, terms);
         terms.instance().ifPresent(instance -> instances.put(instance, member));
     }
 
     private void removeMember(MemberId member) {
         var former = members.remove(member);
         if (former != null) {
+            bytes -= Footprints.member(id, member, former);
             former.instance().ifPresent(instance -> instances.remove(instance, member));
         }
     }
@@ -175,6 +215,7 @@ final class Group {
     private void putTarget(MemberId member, NavigableSet<TopicPartition> partitions) {
         removeTarget(member);
         targets.put(member, partitions);
+        bytes += partitions.size() * Footprints.PARTITION_BYTES;
         partitions.forEach(partition -> heirs.put(partition, member));
     }
 
@@ -182,6 +223,7 @@ final class Group {
     private void removeTarget(MemberId member) {
         var former = targets.remove(member);
         if (former != null) {
+            bytes -= former.size() * Footprints.PARTITION_BYTES;
             former.forEach(partition -> heirs.remove(partition, member));
         }
     }
@@ -190,6 +232,7 @@ final class Group {
     private void putCurrent(MemberId member, CurrentAssignment current) {
         removeCurrent(member);
         currents.put(member, current);
+        bytes += Footprints.assignment(current);
         current.assigned().keySet().forEach(partition -> owners.put(partition, member));
         current.revoking().keySet().forEach(partition -> owners.put(partition, member));
     }
@@ -197,6 +240,7 @@ final class Group {
     private void removeCurrent(MemberId member) {
         var former = currents.remove(member);
         if (former != null) {
+            bytes -= Footprints.assignment(former);
             former.assigned().keySet().forEach(partition -> owners.remove(partition, member));
             former.revoking().keySet().forEach(partition -> owners.remove(partition, member));
         }

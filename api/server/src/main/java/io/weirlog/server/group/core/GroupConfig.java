@@ -2,14 +2,14 @@ package io.weirlog.server.group.core;
 
 /// The bounds and times of groups, the same on all brokers.
 ///
-/// @param groupsMax in one partition of `__offsets`
+/// @param memoryBytes the heap for all groups of a broker that leads all partitions of `__offsets`
 /// @param sessionMillisMin the shortest session timeout that a member may ask for
 /// @param heartbeatMillis how often members should be heard of; oftener if their session is short
 /// @param offsetsRetentionMillis how long offsets stay after the group became empty, or after the commit
 /// @param initialRebalanceMillis how long a classic group without members waits for others when the first one joins
 /// @param blankGroupMillis how long a group without members and offsets is remembered, so that its epochs go on
 public record GroupConfig(
-        int groupsMax,
+        long memoryBytes,
         int membersMax,
         int sessionMillisMin,
         int sessionMillisMax,
@@ -19,7 +19,7 @@ public record GroupConfig(
         int initialRebalanceMillis,
         long blankGroupMillis) {
     public static final GroupConfig DEFAULT =
-            new GroupConfig(10_000, 1_000, 1_000, 1_800_000, 3_600_000, 5_000, 7 * 86_400_000L, 3_000, 3_600_000);
+            new GroupConfig(2L << 30, 1_000, 1_000, 1_800_000, 3_600_000, 5_000, 7 * 86_400_000L, 3_000, 3_600_000);
 
     /// What a member gets that asks for nothing else.
     public static final int SESSION_MILLIS_DEFAULT = 45_000;
@@ -50,8 +50,13 @@ public record GroupConfig(
     /// What a member of a classic group may say of itself.
     static final int CLASSIC_MEMBER_BYTES_MAX = 1 << 20;
 
-    /// What all classic groups of one partition of `__offsets` keep in memory: metadata and assignments.
-    static final long CLASSIC_BYTES_MAX = 64 << 20;
+    /// Every record repeats its group's id, which may be very long at the Kafka port. The offsets of one request, and
+    /// the members of one group, may repeat this many characters.
+    static final long REPEATED_ID_CHARS_MAX = 4 << 20;
+
+    /// A group without members and offsets may be forgotten for want of memory after this time. Its epochs begin anew
+    /// then, so no request of a former member may be in flight any more.
+    static final long FORGETTABLE_IDLE_MILLIS = 300_000;
 
     static final int REASON_CHARS_MAX = 255;
 
@@ -77,22 +82,9 @@ public record GroupConfig(
 
     static final long CLOCK_STEP_MILLIS = 60_000;
 
-    public GroupConfig withOffsetsRetentionMillis(long millis) {
-        return new GroupConfig(
-                groupsMax,
-                membersMax,
-                sessionMillisMin,
-                sessionMillisMax,
-                rebalanceMillisMax,
-                heartbeatMillis,
-                millis,
-                initialRebalanceMillis,
-                blankGroupMillis);
-    }
-
     public GroupConfig withInitialRebalanceMillis(int millis) {
         return new GroupConfig(
-                groupsMax,
+                memoryBytes,
                 membersMax,
                 sessionMillisMin,
                 sessionMillisMax,

@@ -1,5 +1,7 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.MemoryBudget;
+import io.weirlog.server.coordinator.MemoryShares;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,10 +16,11 @@ import java.util.OptionalLong;
 ///
 /// A machine that throws an [io.weirlog.common.InvariantViolation] contradicts itself, and must not be used further.
 public final class GroupMachine {
-    private final GroupStore store = new GroupStore();
+    private final GroupStore store;
     private final SubscribedTopics topics = new SubscribedTopics();
     private final Rules rules;
     private final RequestChecks checks;
+    private final GroupIdChecks ids;
     private final Rebalance rebalance;
     private final MemberWatch watch;
     private final Membership membership;
@@ -33,19 +36,23 @@ public final class GroupMachine {
     private boolean topicsKnown;
     private long nowMillis;
 
-    public GroupMachine(GroupConfig config) {
-        this(config, new Rules());
+    public GroupMachine(GroupConfig config, MemoryBudget budget) {
+        this(config, budget, new Rules());
     }
 
-    GroupMachine(GroupConfig config, Rules rules) {
+    GroupMachine(GroupConfig config, MemoryBudget budget, Rules rules) {
+        var shares = new MemoryShares(budget);
+        store = new GroupStore(shares);
+        var memory = new GroupMemory(store, shares, budget);
         this.rules = rules;
         checks = new RequestChecks(config);
+        ids = new GroupIdChecks(id -> store.group(id).isPresent());
         rebalance = new Rebalance(topics, toRegroup, rules);
         watch = new MemberWatch(config, store, rebalance, rules);
-        classic = new ClassicGroups(config, store, rules);
-        membership = new Membership(config, store, watch, rebalance, classic, rules);
-        transactional = new TransactionalOffsets(store, topics);
-        offsets = new Offsets(config, store, topics, watch, classic, transactional, rules);
+        classic = new ClassicGroups(config, store, memory, rules);
+        membership = new Membership(new JoinLimits(config, topics, memory), store, watch, rebalance, classic, rules);
+        transactional = new TransactionalOffsets(store, topics, memory);
+        offsets = new Offsets(memory, store, topics, watch, classic, transactional, rules);
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
         expiry = new Expiry(config, store, topics, classic, transactional, rules);
         descriptions = new Descriptions(store, topics, watch, classic, toRegroup);
@@ -63,7 +70,10 @@ public final class GroupMachine {
     }
 
     public Outcome step(GroupEvent event) {
-        var changes = new Changes(store, event.now());
+        var caller = event instanceof GroupEvent.Requested(var _, var _, GroupRequest.From from)
+                ? from.caller()
+                : Caller.BROKER;
+        var changes = new Changes(store, event.now(), caller);
         nowMillis = event.now().monotonicMillis();
         switch (event) { // No default: a new event must not compile until it is handled.
             case GroupEvent.Loaded _ -> load(changes);
@@ -161,11 +171,12 @@ public final class GroupMachine {
                     RefusalReason.COORDINATOR_LOADING,
                     "the group's coordinator still reads what its predecessor left: try again"));
         }
-        var problem = checks.problem(request);
+        var problem = ids.problem(request, changes.caller()).or(() -> checks.problem(request));
         if (problem.isPresent()) {
             return Optional.of(problem.get());
         }
         return switch (request) { // No default: a new request must not compile until it is handled.
+            case GroupRequest.From(var _, var inner) -> answer(ticket, inner, changes);
             case GroupRequest.Heartbeat heartbeat -> membership.heartbeat(ticket, heartbeat, changes);
             case GroupRequest.Join join -> Optional.of(membership.join(join, changes));
             case GroupRequest.Leave(var group, var member, var epoch) ->
@@ -189,7 +200,7 @@ public final class GroupMachine {
             case ClassicRequest.Join join -> classic.join(ticket, join, changes);
             case ClassicRequest.Sync sync -> classic.sync(ticket, sync, changes);
             case ClassicRequest.Heartbeat heartbeat -> Optional.of(classic.heartbeat(heartbeat, changes));
-            case ClassicRequest.Leave leave -> Optional.of(classic.leave(leave, changes));
+            case ClassicRequest.Leave leave -> Optional.of(membership.leave(leave, changes));
             case ClassicRequest.Commit commit -> Optional.of(offsets.commit(commit, changes));
         };
     }

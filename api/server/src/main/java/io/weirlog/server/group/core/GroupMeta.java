@@ -1,6 +1,7 @@
 package io.weirlog.server.group.core;
 
 import io.weirlog.common.Invariant;
+import io.weirlog.server.coordinator.MemoryShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -16,6 +17,7 @@ import java.util.UUID;
 /// @param classicMembers of a classic group: how many were in this generation; 0 if that is not known
 /// @param sessionMillisMax of a classic group: the longest session timeout of its members; 0 if not known
 /// @param replacedMembers of a classic group: the last static members whose place another process took, oldest first
+/// @param user is charged for the group's memory; empty text in records of older versions
 public record GroupMeta(
         int epoch,
         OptionalLong emptySinceMillis,
@@ -24,7 +26,8 @@ public record GroupMeta(
         List<UUID> requests,
         int classicMembers,
         int sessionMillisMax,
-        List<MemberId> replacedMembers) {
+        List<MemberId> replacedMembers,
+        String user) {
     public GroupMeta {
         Invariant.check(epoch >= 0, "negative group epoch %s", epoch);
         Invariant.check(classicMembers >= 0, "%s members", classicMembers);
@@ -33,12 +36,30 @@ public record GroupMeta(
         replacedMembers = List.copyOf(replacedMembers);
     }
 
-    GroupMeta(
-            int epoch, OptionalLong emptySinceMillis, AssignorKind assignor, long metadataIndex, List<UUID> requests) {
-        this(epoch, emptySinceMillis, assignor, metadataIndex, requests, 0, 0, List.of());
+    static final GroupMeta NEW = of(MemoryShares.UNKNOWN_USER);
+
+    /// Of a group that the user creates.
+    static GroupMeta of(String user) {
+        return new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of(), user);
     }
 
-    static final GroupMeta NEW = new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of());
+    GroupMeta withUser(String other) {
+        return new GroupMeta(
+                epoch,
+                emptySinceMillis,
+                assignor,
+                metadataIndex,
+                requests,
+                classicMembers,
+                sessionMillisMax,
+                replacedMembers,
+                other);
+    }
+
+    /// The coordinator has made a new target.
+    GroupMeta inEpoch(int newEpoch, OptionalLong emptySince, AssignorKind newAssignor, long newMetadataIndex) {
+        return new GroupMeta(newEpoch, emptySince, newAssignor, newMetadataIndex, requests, 0, 0, List.of(), user);
+    }
 
     GroupMeta after(UUID request) {
         var all = new ArrayList<>(requests);
@@ -52,7 +73,8 @@ public record GroupMeta(
                 last,
                 classicMembers,
                 sessionMillisMax,
-                replacedMembers);
+                replacedMembers,
+                user);
     }
 
     GroupMeta withReplaced(MemberId member) {
@@ -60,12 +82,28 @@ public record GroupMeta(
         all.add(member);
         var last = all.subList(Math.max(0, all.size() - GroupConfig.REPLACED_REMEMBERED_MAX), all.size());
         return new GroupMeta(
-                epoch, emptySinceMillis, assignor, metadataIndex, requests, classicMembers, sessionMillisMax, last);
+                epoch,
+                emptySinceMillis,
+                assignor,
+                metadataIndex,
+                requests,
+                classicMembers,
+                sessionMillisMax,
+                last,
+                user);
     }
 
     GroupMeta withSessionMillisMax(int millis) {
         return new GroupMeta(
-                epoch, emptySinceMillis, assignor, metadataIndex, requests, classicMembers, millis, replacedMembers);
+                epoch,
+                emptySinceMillis,
+                assignor,
+                metadataIndex,
+                requests,
+                classicMembers,
+                millis,
+                replacedMembers,
+                user);
     }
 
     /// A classic group has begun a generation.
@@ -75,7 +113,7 @@ public record GroupMeta(
     GroupMeta inGeneration(int generation, OptionalLong emptySince, int members, int sessionMillis) {
         List<MemberId> replaced = members == 0 ? List.of() : replacedMembers;
         return new GroupMeta(
-                generation, emptySince, assignor, metadataIndex, requests, members, sessionMillis, replaced);
+                generation, emptySince, assignor, metadataIndex, requests, members, sessionMillis, replaced, user);
     }
 
     /// Whether the group had members when this was written. Those of a classic group have no records.

@@ -11,6 +11,14 @@ import java.util.UUID;
 
 /// What can be asked of a group. Plain data from a client: it may be nonsense, and is refused then.
 public sealed interface GroupRequest {
+    /// A request with its sender. Every request of a client that can make a group grow comes in this form.
+    record From(Caller caller, GroupRequest request) implements GroupRequest {}
+
+    /// The request itself, without its sender.
+    default GroupRequest bare() {
+        return this instanceof From from ? from.request().bare() : this;
+    }
+
     /// A member in one of its epochs.
     record MemberRef(MemberId member, int epoch) {}
 
@@ -92,7 +100,7 @@ public sealed interface GroupRequest {
 
     record DescribeGroup(GroupId group) implements GroupRequest {}
 
-    /// @param after groups whose ids come after this; empty text for all
+    /// @param after groups whose ids come after this; empty text for all, including the group with the empty id
     record ListGroups(String after, int countMax) implements GroupRequest {}
 
     record DeleteGroup(GroupId group, boolean validateOnly) implements GroupRequest {}

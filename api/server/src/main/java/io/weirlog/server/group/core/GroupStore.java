@@ -1,7 +1,9 @@
 package io.weirlog.server.group.core;
 
 import io.weirlog.common.InvariantViolation;
+import io.weirlog.server.coordinator.MemoryShares;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +23,28 @@ final class GroupStore {
     /// Which groups have offsets pending, by producer; for lookups only.
     private final Map<Long, NavigableSet<GroupId>> withPending = new HashMap<>();
 
+    /// Groups without members and offsets, the longest idle first.
+    private final NavigableSet<Unused> unused =
+            new TreeSet<>(Comparator.comparingLong(Unused::sinceMillis).thenComparing(Unused::group));
+
+    private final MemoryShares shares;
     private long metadataIndex;
+
+    private record Unused(long sinceMillis, GroupId group) {
+        static Unused of(Group group) {
+            return new Unused(group.meta().emptySinceMillis().orElse(0), group.id());
+        }
+    }
+
+    /// @param shares in which the store counts the bytes of its records
+    GroupStore(MemoryShares shares) {
+        this.shares = shares;
+    }
+
+    /// The groups that have had no members since then and have no offsets, the longest idle first.
+    Stream<GroupId> unusedSince(long wallMillis) {
+        return unused.stream().takeWhile(one -> one.sinceMillis() <= wallMillis).map(Unused::group);
+    }
 
     Optional<Group> group(GroupId id) {
         return Optional.ofNullable(groups.get(id));
@@ -72,11 +95,15 @@ final class GroupStore {
     void replay(GroupRecord record) {
         switch (record) {
             case GroupRecord.TransactionEnded(var producer, var last) -> {
-                ended.putLast(producer, last);
+                if (ended.putLast(producer, last) == null) {
+                    shares.add(MemoryShares.UNKNOWN_USER, Footprints.ENDED_TRANSACTION_BYTES);
+                }
                 return;
             }
             case GroupRecord.EndForgotten(var producer) -> {
-                ended.remove(producer);
+                if (ended.remove(producer) != null) {
+                    shares.add(MemoryShares.UNKNOWN_USER, -Footprints.ENDED_TRANSACTION_BYTES);
+                }
                 return;
             }
             case GroupRecord.OffsetPending(var _, var _, var _, var pending) ->
@@ -95,8 +122,25 @@ final class GroupStore {
                     GroupRecord.OffsetRemoved _,
                     GroupRecord.PendingRemoved _ -> {}
         }
-        var group = groups.computeIfAbsent(record.group(), Group::new);
+        change(groups.computeIfAbsent(record.group(), Group::new), record);
+    }
+
+    private void change(Group group, GroupRecord record) {
+        var formerUser = group.meta().user();
+        long formerBytes = group.bytes();
+        if (group.isUnused()) {
+            unused.remove(Unused.of(group));
+        }
         group.apply(record);
+        if (group.isUnused()) {
+            unused.add(Unused.of(group));
+        }
+        if (formerUser.equals(group.meta().user())) {
+            shares.add(formerUser, group.bytes() - formerBytes);
+        } else {
+            shares.add(formerUser, -formerBytes);
+            shares.add(group.meta().user(), group.bytes());
+        }
         notePending(group, record);
         if (group.isBlank()) {
             groups.remove(group.id());

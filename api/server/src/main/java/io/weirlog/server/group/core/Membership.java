@@ -1,11 +1,12 @@
 package io.weirlog.server.group.core;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
 /// Who is in a group: joining, staying, going.
 final class Membership {
-    private final GroupConfig config;
+    private final JoinLimits limits;
     private final GroupStore store;
     private final MemberWatch watch;
     private final Rebalance rebalance;
@@ -13,13 +14,13 @@ final class Membership {
     private final Rules rules;
 
     Membership(
-            GroupConfig config,
+            JoinLimits limits,
             GroupStore store,
             MemberWatch watch,
             Rebalance rebalance,
             ClassicGroups classic,
             Rules rules) {
-        this.config = config;
+        this.limits = limits;
         this.store = store;
         this.watch = watch;
         this.rebalance = rebalance;
@@ -31,20 +32,18 @@ final class Membership {
         if (classic.isLiving(join.group())) {
             return classic.unsure(join.group()).orElseGet(() -> ClassicRefusals.otherKind(join.group()));
         }
-        var known = store.group(join.group());
-        if (known.isEmpty() && store.groups().size() >= config.groupsMax()) {
-            return RequestChecks.limit("groups", config.groupsMax());
-        }
-        var group = known.orElseGet(() -> new Group(join.group()));
+        var group = store.group(join.group()).orElseGet(() -> new Group(join.group()));
         var former = join.terms().instance().flatMap(group::memberOf).orElse(join.member());
         if (!former.equals(join.member()) && group.member(join.member()).isPresent()) {
             return RequestChecks.invalid("member id '%s' is in use: join under another one".formatted(join.member()));
         }
+        var refused = limits.admit(group, former, join.member(), join.terms(), changes);
+        if (refused.isPresent()) {
+            return refused.get();
+        }
         var current = group.current(former);
         if (current.isPresent()) {
             rejoin(group, former, current.get(), join, changes);
-        } else if (group.members().size() >= config.membersMax()) {
-            return RequestChecks.limit("members of a group", config.membersMax());
         } else {
             joinNew(group, join, changes);
         }
@@ -100,6 +99,10 @@ final class Membership {
                 .isPresent()) {
             return Optional.of(RequestChecks.invalid("a member keeps its instance id: leave, and join under another"));
         }
+        var noRoom = heartbeat.terms().flatMap(terms -> limits.admit(group, member, member, terms, changes));
+        if (noRoom.isPresent()) {
+            return Optional.of(noRoom.get());
+        }
         var key = new MemberKey(id, member);
         takeIn(group, heartbeat, changes);
         watch.answerWaiter(key, changes);
@@ -147,7 +150,42 @@ final class Membership {
         return new GroupReply.Done();
     }
 
+    /// LeaveGroup removes members of either kind: it is the only request that Kafka's tools have for that.
+    GroupReply leave(ClassicRequest.Leave leave, Changes changes) {
+        var group = store.group(leave.group()).filter(known -> !known.members().isEmpty());
+        var results = group.isEmpty()
+                ? classic.leave(leave, changes)
+                : leave.leavers().stream()
+                        .map(leaver -> remove(group.get(), leaver, changes))
+                        .toList();
+        return new GroupReply.Classic(new ClassicReply.Left(results));
+    }
+
+    private Optional<GroupReply.Refused> remove(Group group, ClassicRequest.Leaver leaver, Changes changes) {
+        var member = leaver.instance().isPresent()
+                ? group.memberOf(leaver.instance().get())
+                : leaver.member().filter(group.members()::containsKey);
+        if (member.isEmpty()) {
+            var name = leaver.instance()
+                    .map(InstanceId::value)
+                    .or(() -> leaver.member().map(MemberId::value));
+            return Optional.of(ClassicRefusals.unknownMember(group.id(), name.orElse("")));
+        }
+        if (leaver.member().isPresent() && !leaver.member().equals(member)) {
+            return Optional.of(ClassicRefusals.fenced(group.id()));
+        }
+        removeAndRegroup(group.id(), member.get(), changes);
+        changes.endPart();
+        return Optional.empty();
+    }
+
     GroupReply removeInstance(GroupId id, InstanceId instance, Changes changes) {
+        if (classic.isLiving(id)) {
+            var leaver = new ClassicRequest.Leaver(Optional.empty(), Optional.of(instance), "");
+            var refused = classic.leave(new ClassicRequest.Leave(id, List.of(leaver)), changes)
+                    .getFirst();
+            return refused.isPresent() ? refused.get() : new GroupReply.Done();
+        }
         var member = store.group(id).flatMap(group -> group.memberOf(instance));
         if (member.isEmpty()) {
             return RequestChecks.refused(

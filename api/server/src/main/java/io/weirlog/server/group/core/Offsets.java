@@ -9,11 +9,12 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /// Committed offsets: storing and reading them.
 final class Offsets {
-    private final GroupConfig config;
+    private final GroupMemory memory;
     private final GroupStore store;
     private final SubscribedTopics topics;
     private final MemberWatch watch;
@@ -22,14 +23,14 @@ final class Offsets {
     private final Rules rules;
 
     Offsets(
-            GroupConfig config,
+            GroupMemory memory,
             GroupStore store,
             SubscribedTopics topics,
             MemberWatch watch,
             ClassicGroups classic,
             TransactionalOffsets transactional,
             Rules rules) {
-        this.config = config;
+        this.memory = memory;
         this.store = store;
         this.topics = topics;
         this.watch = watch;
@@ -44,7 +45,7 @@ final class Offsets {
                 .flatMap(transactional::ended)
                 .or(() -> commit.by().isPresent()
                         ? watch.stranger(id, commit.by().get())
-                        : notEmpty(id, "commit as a member of it").or(() -> noRoom(id)));
+                        : notEmpty(id, "commit as a member of it"));
         var stored = commit.offsets().stream()
                 .filter(offset -> isStored(id, offset, commit.request())
                         || isPending(id, offset, commit.request(), commit.transaction()))
@@ -58,7 +59,8 @@ final class Offsets {
             // What was stored is, whoever is a member now.
             var problem = stored.contains(offset.partition())
                     ? Optional.<GroupReply.Refused>empty()
-                    : refused.or(() -> problem(id, commit.by(), offset));
+                    : refused.or(() -> problem(id, commit.by(), offset, changes.caller()))
+                            .or(() -> claim(id, offset, commit.transaction(), changes));
             results.add(problem);
             if (problem.isEmpty() && !stored.contains(offset.partition())) {
                 put(id, offset, commit.request(), commit.transaction(), changes);
@@ -71,18 +73,22 @@ final class Offsets {
     /// By Kafka's rules: a member may commit for every partition, as far as it likes.
     GroupReply commit(ClassicRequest.Commit commit, Changes changes) {
         var id = commit.group();
+        // G3: in a group with members an id without a generation is a member that was fenced, not a tool.
+        var by = commit.by().filter(member -> member.generation() >= 0 || classic.isLiving(id));
         var refused = commit.transaction()
                 .flatMap(transactional::ended)
                 .<GroupReply>map(ended -> ended)
-                .or(() -> commit.by().isPresent()
-                        ? classic.commitRefusal(commit.by().get(), id, changes)
+                .or(() -> by.isPresent()
+                        ? classic.commitRefusal(
+                                by.get(), id, commit.transaction().isPresent(), changes)
                         : refusalOfNobody(commit));
         if (refused.isPresent()) {
             return refused.get();
         }
         var results = new ArrayList<Optional<GroupReply.Refused>>();
         for (var offset : commit.offsets()) {
-            var problem = problem(id, Optional.empty(), offset);
+            var problem = problem(id, Optional.empty(), offset, changes.caller())
+                    .or(() -> claim(id, offset, commit.transaction(), changes));
             results.add(problem);
             if (problem.isEmpty()) {
                 put(id, offset, Optional.empty(), commit.transaction(), changes);
@@ -99,7 +105,7 @@ final class Offsets {
         var stranger = commit.transaction().isPresent() && !hasOthers
                 ? Optional.<GroupReply.Refused>empty()
                 : classic.unsure(id).or(() -> notEmpty(id, "").map(_ -> ClassicRefusals.onlyMembers(id)));
-        return stranger.or(() -> noRoom(id)).map(problem -> problem);
+        return stranger.map(problem -> problem);
     }
 
     GroupReply set(GroupRequest.SetOffsets set, Changes changes) {
@@ -107,9 +113,8 @@ final class Offsets {
         var isDone = store.group(id)
                 .filter(group -> rules.isDone(group.meta(), set.request()))
                 .isPresent();
-        var refused = notEmpty(id, "stop its members first")
-                .or(() -> noRoom(id))
-                .or(() -> transactional.unstable(id, partitions(set.offsets())));
+        var refused =
+                notEmpty(id, "stop its members first").or(() -> transactional.unstable(id, partitions(set.offsets())));
         if (refused.isPresent() && !isDone) {
             return refused.get();
         }
@@ -123,7 +128,7 @@ final class Offsets {
         for (var offset : set.offsets()) {
             results.add(
                     isDone || isStored(id, offset, set.request())
-                            ? done(id, offset, set.request())
+                            ? done(id, offset, set.request(), changes.caller())
                             : set(set, offset, changes));
             if (!isSmall) {
                 changes.endPart();
@@ -142,7 +147,8 @@ final class Offsets {
         var previous = committed(id, offset.partition())
                 .map(known -> OptionalLong.of(known.nextOffset()))
                 .orElseGet(OptionalLong::empty);
-        var problem = problem(id, Optional.empty(), offset);
+        var problem = problem(id, Optional.empty(), offset, changes.caller())
+                .or(() -> set.validateOnly() ? Optional.empty() : claim(id, offset, Optional.empty(), changes));
         if (problem.isPresent()) {
             return new GroupReply.OffsetSet(previous, OptionalLong.empty(), problem);
         }
@@ -153,14 +159,15 @@ final class Offsets {
     }
 
     /// What a request that was done before has come to.
-    private GroupReply.OffsetSet done(GroupId id, GroupRequest.OffsetCommit offset, Optional<UUID> request) {
+    private GroupReply.OffsetSet done(
+            GroupId id, GroupRequest.OffsetCommit offset, Optional<UUID> request, Caller caller) {
         var known = committed(id, offset.partition());
         var now = known.map(one -> OptionalLong.of(one.nextOffset())).orElseGet(OptionalLong::empty);
         if (isStored(id, offset, request)) {
             return new GroupReply.OffsetSet(known.orElseThrow().previous(), now, Optional.empty());
         }
         // It was refused then, or another one has replaced or removed the offset since.
-        var problem = problem(id, Optional.empty(), offset)
+        var problem = problem(id, Optional.empty(), offset, caller)
                 .or(() -> known.isPresent()
                         ? Optional.empty()
                         : Optional.of(RequestChecks.invalid(
@@ -221,7 +228,8 @@ final class Offsets {
 
     private void makeGroup(GroupId id, Changes changes) {
         if (store.group(id).isEmpty()) {
-            changes.put(new GroupRecord.GroupChanged(id, GroupMeta.NEW));
+            changes.put(new GroupRecord.GroupChanged(
+                    id, GroupMeta.of(changes.caller().user())));
         }
     }
 
@@ -238,9 +246,9 @@ final class Offsets {
     }
 
     private Optional<GroupReply.Refused> problem(
-            GroupId id, Optional<GroupRequest.MemberRef> by, GroupRequest.OffsetCommit offset) {
+            GroupId id, Optional<GroupRequest.MemberRef> by, GroupRequest.OffsetCommit offset, Caller caller) {
         var partition = offset.partition();
-        if (offset.nextOffset() < 0) {
+        if (offset.nextOffset() < 0 && !caller.mayCommitNegative()) {
             return Optional.of(RequestChecks.invalid("offset %d is negative".formatted(offset.nextOffset())));
         }
         if (RequestChecks.bytes(offset.note()) > GroupConfig.NOTE_BYTES_MAX) {
@@ -309,9 +317,18 @@ final class Offsets {
                         RefusalReason.GROUP_NOT_EMPTY, "group '%s' has %d members: %s".formatted(id, members, advice)));
     }
 
-    private Optional<GroupReply.Refused> noRoom(GroupId id) {
-        return store.group(id).isEmpty() && store.groups().size() >= config.groupsMax()
-                ? Optional.of(RequestChecks.limit("groups", config.groupsMax()))
-                : Optional.empty();
+    /// Makes room for the offset. One that replaces an offset with as long a note needs none.
+    private Optional<GroupReply.Refused> claim(
+            GroupId id,
+            GroupRequest.OffsetCommit offset,
+            Optional<GroupRequest.Transaction> transaction,
+            Changes changes) {
+        var former = transaction.isPresent()
+                ? transactional.pending(id, offset.partition(), transaction.get())
+                : committed(id, offset.partition());
+        ToLongFunction<String> bytes =
+                note -> transaction.isPresent() ? Footprints.pending(id, note) : Footprints.offset(id, note);
+        long formerBytes = former.map(known -> bytes.applyAsLong(known.note())).orElse(0L);
+        return memory.claim(id, bytes.applyAsLong(offset.note()) - formerBytes, changes);
     }
 }

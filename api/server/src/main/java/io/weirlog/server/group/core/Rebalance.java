@@ -75,9 +75,9 @@ final class Rebalance {
     private void putMeta(
             Group group, int epoch, OptionalLong emptySinceMillis, AssignorKind assignor, Changes changes) {
         var index = topics.topics().metadataIndex();
-        var requests = group.meta().requests();
-        changes.put(new GroupRecord.GroupChanged(
-                group.id(), new GroupMeta(epoch, emptySinceMillis, assignor, index, requests)));
+        var meta =
+                group.hasMeta() ? group.meta() : GroupMeta.of(changes.caller().user());
+        changes.put(new GroupRecord.GroupChanged(group.id(), meta.inEpoch(epoch, emptySinceMillis, assignor, index)));
     }
 
     private void shareOut(Group group, int epoch, boolean membersChanged, Changes changes) {

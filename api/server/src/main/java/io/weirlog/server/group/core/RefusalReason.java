@@ -22,7 +22,7 @@ public enum RefusalReason {
     INVALID_SESSION_TIMEOUT,
     /// Of a committed offset.
     NOTE_TOO_LONG,
-    /// A bound of [GroupConfig] would be passed.
+    /// A bound of [GroupConfig], or the user's share of the memory, would be passed.
     LIMIT_REACHED,
     /// The coordinator has too much to do at the moment.
     BUSY,

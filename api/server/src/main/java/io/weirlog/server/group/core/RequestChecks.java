@@ -15,31 +15,27 @@ final class RequestChecks {
         this.config = config;
     }
 
-    /// What is wrong with the request, whatever the state of the group.
+    /// What is wrong with the request, whatever the state of the group. [GroupIdChecks] validates the group id.
     Optional<GroupReply.Refused> problem(GroupRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
-            case GroupRequest.Join(var group, var member, var terms) ->
-                first(group(group), id("member id", member.value()), terms(terms));
+            case GroupRequest.Join(var _, var member, var terms) ->
+                first(id("member id", member.value()), terms(terms));
             case GroupRequest.Heartbeat heartbeat ->
                 first(
-                        group(heartbeat.group()),
                         id("member id", heartbeat.member().value()),
                         heartbeat.terms().flatMap(this::terms));
-            case GroupRequest.Leave(var group, var member, var _) ->
-                first(group(group), id("member id", member.value()));
-            case GroupRequest.RemoveInstance(var group, var instance) ->
-                first(group(group), id("instance id", instance.value()));
-            case GroupRequest.CommitOffsets(var group, var _, var offsets, var _, var _) ->
-                first(group(group), commits(offsets));
-            case GroupRequest.SetOffsets(var group, var offsets, var _, var _) -> first(group(group), commits(offsets));
-            case GroupRequest.DeleteOffsets(var group, var partitions, var _) ->
-                first(group(group), partitions(partitions));
-            case GroupRequest.FetchOffsets(var group, var _, var partitions, var _) ->
-                first(group(group), partitions.flatMap(RequestChecks::partitions));
-            case GroupRequest.Classic(var classic) -> first(group(classic.group()), classic(classic));
-            case GroupRequest.DescribeGroup(var group) -> group(group);
-            case GroupRequest.DeleteGroup(var group, var _) -> group(group);
-            case GroupRequest.ListGroups _, GroupRequest.EndTransaction _ -> Optional.empty();
+            case GroupRequest.Leave leave -> id("member id", leave.member().value());
+            case GroupRequest.RemoveInstance(var _, var instance) -> id("instance id", instance.value());
+            case GroupRequest.CommitOffsets commit -> commits(commit.offsets());
+            case GroupRequest.SetOffsets set -> commits(set.offsets());
+            case GroupRequest.DeleteOffsets delete -> partitions(delete.partitions());
+            case GroupRequest.FetchOffsets fetch -> fetch.partitions().flatMap(RequestChecks::partitions);
+            case GroupRequest.Classic(var classic) -> classic(classic);
+            case GroupRequest.DescribeGroup _,
+                    GroupRequest.DeleteGroup _,
+                    GroupRequest.ListGroups _,
+                    GroupRequest.EndTransaction _,
+                    GroupRequest.From _ -> Optional.empty();
         };
     }
 
@@ -52,7 +48,7 @@ final class RequestChecks {
             case ClassicRequest.Leave(var _, var leavers) -> atMost(config.membersMax(), "members", leavers);
             case ClassicRequest.Commit(var _, var by, var offsets, var _) ->
                 first(
-                        by.flatMap(RequestChecks::names),
+                        by.filter(member -> member.generation() >= 0).flatMap(RequestChecks::names),
                         atMost(GroupConfig.OFFSETS_PER_REQUEST_MAX, "partitions", offsets));
         };
     }
@@ -93,15 +89,11 @@ final class RequestChecks {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    private static Optional<GroupReply.Refused> group(GroupId group) {
-        return idProblem("group id", group.value()).map(problem -> refused(RefusalReason.INVALID_GROUP, problem));
-    }
-
     private static Optional<GroupReply.Refused> id(String what, String id) {
         return idProblem(what, id).map(RequestChecks::invalid);
     }
 
-    private static Optional<String> idProblem(String what, String id) {
+    static Optional<String> idProblem(String what, String id) {
         if (id.isEmpty()) {
             return Optional.of("the " + what + " must not be empty");
         }

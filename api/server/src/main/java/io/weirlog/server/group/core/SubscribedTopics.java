@@ -12,11 +12,17 @@ final class SubscribedTopics {
     /// Topics of the cluster itself: a pattern does not match them, their name does.
     private static final String INTERNAL_PREFIX = "__";
 
-    private static final int SUBSCRIPTIONS_KEPT_MAX = 1_000;
+    /// No user is charged for the cache, and it outlives the members.
+    private static final long FOUND_BYTES_MAX = 512 << 10;
+
+    private static final long ENTRY_BYTES = 600;
+    private static final long TOPIC_BYTES = 40;
 
     private Topics topics = Topics.NONE;
     /// What each subscription finds in `topics`: members of a group mostly have the same.
     private final Map<Subscription, NavigableSet<TopicId>> found = new HashMap<>();
+
+    private long foundBytes;
 
     Topics topics() {
         return topics;
@@ -25,13 +31,23 @@ final class SubscribedTopics {
     void changed(Topics now) {
         topics = now;
         found.clear();
+        foundBytes = 0;
     }
 
     NavigableSet<TopicId> of(Subscription subscription) {
-        if (found.size() >= SUBSCRIPTIONS_KEPT_MAX) {
-            found.clear();
+        var known = found.get(subscription);
+        if (known != null) {
+            return known;
         }
-        return found.computeIfAbsent(subscription, this::find);
+        var subscribed = find(subscription);
+        long bytes = ENTRY_BYTES + Footprints.names(subscription.topics()) + subscribed.size() * TOPIC_BYTES;
+        if (foundBytes + bytes > FOUND_BYTES_MAX) {
+            found.clear();
+            foundBytes = 0;
+        }
+        found.put(subscription, subscribed);
+        foundBytes += bytes;
+        return subscribed;
     }
 
     private NavigableSet<TopicId> find(Subscription subscription) {

@@ -15,8 +15,10 @@ import java.util.function.Predicate;
 final class TransactionalOffsets {
     private final GroupStore store;
     private final SubscribedTopics topics;
+    private final GroupMemory memory;
 
-    TransactionalOffsets(GroupStore store, SubscribedTopics topics) {
+    TransactionalOffsets(GroupStore store, SubscribedTopics topics, GroupMemory memory) {
+        this.memory = memory;
         this.store = store;
         this.topics = topics;
     }
@@ -122,8 +124,10 @@ final class TransactionalOffsets {
         return new GroupReply.TransactionEnded(end.transaction());
     }
 
+    /// A large surplus, as after an upgrade, goes in several steps.
     private void forgetSurplus(Changes changes) {
-        while (store.endedCount() > GroupConfig.ENDED_TRANSACTIONS_MAX) {
+        long keptMax = Math.max(memory.endedTransactionsMax(), store.endedCount() - GroupConfig.RECORDS_PER_TICK);
+        while (store.endedCount() > keptMax) {
             store.firstEnded().ifPresent(producer -> changes.put(new GroupRecord.EndForgotten(producer)));
         }
     }

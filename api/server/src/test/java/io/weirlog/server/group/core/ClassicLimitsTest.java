@@ -33,20 +33,19 @@ class ClassicLimitsTest {
     }
 
     @Test
-    void aGroupAndTheNumberOfGroupsAreBounded() {
-        var small = new ClassicBench(new GroupConfig(1, 2, 1_000, 30_000, 30_000, 5_000, 1_000_000, 0, 1_000));
+    void theMembersOfAGroupAreBounded() {
+        var small = new ClassicBench(new GroupConfig(1 << 20, 2, 1_000, 30_000, 30_000, 5_000, 1_000_000, 0, 1_000));
         small.join("a", reads("orders"));
         small.join("b", IdSource.DRAWN_TO_CONFIRM, reads("orders"));
         assertEquals(
                 RefusalReason.LIMIT_REACHED, small.join("c", reads("orders")).refused());
         assertTrue(small.joinAgain("b", reads("orders")).waits(), "its place was kept");
-        var other =
-                new ClassicRequest.Join(new GroupId("h"), new MemberId("a"), IdSource.DRAWN, reads("orders"), "", true);
-        assertEquals(RefusalReason.LIMIT_REACHED, small.ask(other).refused());
     }
 
     @Test
     void whatMembersSayAndAssignIsBounded() {
+        // One user gets three quarters of the memory: 64.5 MiB.
+        var bench = new ClassicBench(GroupBench.withMemory(86 << 20));
         assertEquals(
                 RefusalReason.LIMIT_REACHED,
                 bench.join("a", says(OpaqueBytes.of(new byte[1 << 20]))).refused());

@@ -19,7 +19,7 @@ import java.util.UUID;
 final class GroupBench {
     /// The defaults, but offsets are kept for six hours: a week of heartbeats takes seconds to compute.
     static final GroupConfig SHORT_RETENTION = new GroupConfig(
-            GroupConfig.DEFAULT.groupsMax(),
+            GroupConfig.DEFAULT.memoryBytes(),
             GroupConfig.DEFAULT.membersMax(),
             GroupConfig.DEFAULT.sessionMillisMin(),
             GroupConfig.DEFAULT.sessionMillisMax(),
@@ -45,8 +45,23 @@ final class GroupBench {
     GroupBench(GroupConfig config, int orders) {
         this.config = config;
         topics = topics(1, Map.of("orders", new Topics.Topic(ORDERS, orders)));
-        machine = new GroupMachine(config);
+        machine = new GroupMachine(config, config::memoryBytes);
         begin(0);
+    }
+
+    /// The defaults with this heap for the one machine.
+    static GroupConfig withMemory(long bytes) {
+        var defaults = GroupConfig.DEFAULT;
+        return new GroupConfig(
+                bytes,
+                defaults.membersMax(),
+                defaults.sessionMillisMin(),
+                defaults.sessionMillisMax(),
+                defaults.rebalanceMillisMax(),
+                defaults.heartbeatMillis(),
+                defaults.offsetsRetentionMillis(),
+                defaults.initialRebalanceMillis(),
+                defaults.blankGroupMillis());
     }
 
     static Topics topics(long index, Map<String, Topics.Topic> topics) {
@@ -81,7 +96,7 @@ final class GroupBench {
 
     /// The same with a broker that follows the metadata only after so long.
     void failOver(long topicsLateMillis) {
-        machine = new GroupMachine(config);
+        machine = new GroupMachine(config, config::memoryBytes);
         log.forEach(machine::replay);
         begin(topicsLateMillis);
     }

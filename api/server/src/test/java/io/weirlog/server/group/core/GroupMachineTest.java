@@ -331,7 +331,7 @@ class GroupMachineTest {
 
     @Test
     void nothingIsAnsweredBeforeTheMachineKnowsEverything() {
-        var machine = new GroupMachine(GroupConfig.DEFAULT);
+        var machine = new GroupMachine(GroupConfig.DEFAULT, GroupConfig.DEFAULT::memoryBytes);
         var request = new GroupRequest.DescribeGroup(GROUP);
         for (var event : List.of(
                 new GroupEvent.Tick(bench.now()),
@@ -451,14 +451,12 @@ class GroupMachineTest {
 
     @Test
     void limitsAreKept() {
-        var small = new GroupConfig(1, 2, 1_000, 30_000, 30_000, 5_000, 1_000_000, 0, 1_000);
+        var small = new GroupConfig(1 << 20, 2, 1_000, 30_000, 30_000, 5_000, 1_000_000, 0, 1_000);
         var limited = new GroupBench(small, 1);
         limited.join("a");
         limited.join("b");
         var orders = terms(Optional.empty(), Subscription.of("orders"));
         limited.assertRefused(RefusalReason.LIMIT_REACHED, new GroupRequest.Join(GROUP, new MemberId("c"), orders));
-        limited.assertRefused(
-                RefusalReason.LIMIT_REACHED, new GroupRequest.Join(new GroupId("h"), new MemberId("c"), orders));
         var slow = new MemberTerms(Optional.empty(), "", "", Subscription.of("orders"), 30_001, 1, AssignorKind.STICKY);
         limited.assertRefused(RefusalReason.INVALID_REQUEST, new GroupRequest.Join(GROUP, new MemberId("a"), slow));
     }

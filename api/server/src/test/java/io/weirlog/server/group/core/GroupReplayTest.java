@@ -31,7 +31,7 @@ class GroupReplayTest {
     }
 
     private GroupMachine load(List<GroupRecord> log) {
-        var machine = new GroupMachine(GroupConfig.DEFAULT);
+        var machine = new GroupMachine(GroupConfig.DEFAULT, GroupConfig.DEFAULT::memoryBytes);
         log.forEach(machine::replay);
         machine.step(new GroupEvent.Loaded(bench.now()));
         return machine;

@@ -2,6 +2,7 @@ package io.weirlog.server.group.core;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.coordinator.MemoryShares;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ import java.util.UUID;
 /// and what was answered. It uses the machine's code for one thing only: to keep the state that committed records make.
 final class GroupOracle {
     private final GroupSim sim;
-    private final GroupStore committed = new GroupStore();
+    private final GroupStore committed = new GroupStore(new MemoryShares(() -> Long.MAX_VALUE));
     private final List<SimBatch> log = new ArrayList<>();
     private final Map<Place, Tenure> tenures = new HashMap<>();
     private final Map<Place, List<Version>> versions = new LinkedHashMap<>();

@@ -1,6 +1,7 @@
 package io.weirlog.server.group.core;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.server.coordinator.MemoryShares;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -291,9 +292,9 @@ final class GroupSim {
     }
 
     GroupMachine newMachine() {
-        var config =
-                new GroupConfig(10, 100, 1_000, 60_000, 60_000, 700, plan.retentionMillis(), plan.restMillis(), 5_000);
-        return new GroupMachine(config, switches.rules(plan.restMillis()));
+        var config = new GroupConfig(
+                1 << 30, 100, 1_000, 60_000, 60_000, 700, plan.retentionMillis(), plan.restMillis(), 5_000);
+        return new GroupMachine(config, config::memoryBytes, switches.rules(plan.restMillis()));
     }
 
     /// The records of a log, as they are left when some of it was compacted. A replica that was away has an
@@ -320,7 +321,7 @@ final class GroupSim {
 
     /// G5: what the machine knows is what the log says.
     void checkReplay(String what, GroupMachine machine, List<SimBatch> log) {
-        var store = new GroupStore();
+        var store = new GroupStore(new MemoryShares(() -> Long.MAX_VALUE));
         log.forEach(batch -> batch.records().forEach(store::apply));
         if (!store.records().equals(machine.records())) {
             throw new GroupOracle.Violation("G5: the machine is not what a replay of " + what + " gives: "
