@@ -7,7 +7,6 @@ import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -17,7 +16,6 @@ import picocli.CommandLine.TypeConversionException;
 /// Reads the values of options.
 final class Converters {
     private static final Pattern OFFSET = Pattern.compile("\\d{1,19}");
-    private static final Pattern BLANK = Pattern.compile(" +(?=\\d)");
 
     private Converters() {}
 
@@ -59,18 +57,10 @@ final class Converters {
         throw new TypeConversionException("'" + text + "' is neither high-watermark nor an offset");
     }
 
-    /// A time with its zone, as in ISO 8601 and RFC 3339, where a blank may stand for the `T`.
-    ///
-    /// @throws DateTimeException if it is none
-    static Instant time(String text) {
-        return OffsetDateTime.parse(BLANK.matcher(text.strip()).replaceFirst("T"))
-                .toInstant();
-    }
-
     /// @throws IllegalArgumentException if a record cannot have this time
     static Instant recordTime(String text) {
         try {
-            return time(text);
+            return Units.parseTime(text);
         } catch (DateTimeException malformed) {
             throw new IllegalArgumentException(
                     "has the timestamp '" + text + "', which is no time such as 2026-01-31T12:00:00Z", malformed);
@@ -97,7 +87,7 @@ final class Converters {
                 default ->
                     OFFSET.matcher(text).matches()
                             ? StartAt.offset(Long.parseLong(text))
-                            : StartAt.timestamp(time(text));
+                            : StartAt.timestamp(Units.parseTime(text));
             };
         } catch (NumberFormatException | DateTimeException malformed) {
             throw new TypeConversionException(

@@ -69,10 +69,19 @@ final class CsvRecords {
 
     /// @throws IllegalArgumentException if it does not name columns of records
     static CsvRecords below(byte[] heading) {
+        var refusals = new ArrayList<IllegalArgumentException>();
+        // The name of an unused column may contain another separator.
         for (char separator : SEPARATORS) {
             if (contains(heading, separator)) {
-                return new CsvRecords(columns(heading, separator), separator);
+                try {
+                    return new CsvRecords(columns(heading, separator), separator);
+                } catch (IllegalArgumentException refusal) {
+                    refusals.add(refusal);
+                }
             }
+        }
+        if (!refusals.isEmpty()) {
+            throw refusals.getFirst();
         }
         return new CsvRecords(columns(heading, SEPARATORS[0]), SEPARATORS[0]);
     }
@@ -86,17 +95,40 @@ final class CsvRecords {
         for (var field : fields(heading, separator)) {
             columns.add(field.map(CsvRecords::text).orElse("").toLowerCase(Locale.ROOT));
         }
-        var named = columns.stream().filter(column -> !column.isEmpty()).toList();
-        for (var column : named) {
-            if (!COLUMNS.contains(column)) {
-                throw new IllegalArgumentException("has a column '" + column
-                        + "': the first line names key, value, timestamp or partition, as in key,value");
-            }
+        var known = columns.stream().filter(COLUMNS::contains).toList();
+        var unknown = unknown(columns);
+        if (!known.contains("value") && !unknown.isEmpty()) {
+            throw new IllegalArgumentException("has a column '" + unknown.getFirst()
+                    + "' and no column value: the first line names the columns, as in key,value");
         }
-        if (!columns.contains("value") || Set.copyOf(named).size() < named.size()) {
+        if (!known.contains("value") || Set.copyOf(known).size() < known.size()) {
             throw new IllegalArgumentException("must name the column value, and each column once");
         }
         return columns;
+    }
+
+    private static List<String> unknown(List<String> columns) {
+        return columns.stream()
+                .filter(column -> !column.isEmpty() && !COLUMNS.contains(column))
+                .distinct()
+                .toList();
+    }
+
+    /// A note about the columns whose fields become no part of a record; empty if there are none.
+    Optional<String> unusedColumns() {
+        var unused = new ArrayList<String>();
+        if (columns.getFirst().isEmpty()) {
+            unused.add("the first, which has no name");
+        }
+        unknown(columns).forEach(column -> unused.add("'" + column + "'"));
+        return unused.isEmpty()
+                ? Optional.empty()
+                : Optional.of("these columns are left out: " + String.join(", ", unused)
+                        + "; a record is made of key, value, timestamp and partition");
+    }
+
+    boolean hasOneColumn() {
+        return columns.size() == 1;
     }
 
     /// Whether a row has several fields with nothing in any, as spreadsheets leave them below their data.
@@ -115,7 +147,8 @@ final class CsvRecords {
             throw new IllegalArgumentException("has " + Quantities.count(fields.size(), "column") + ", the heading "
                     + Quantities.number(columns.size()));
         }
-        for (int i = 0; i < columns.size(); i++) {
+        // Data frames put row numbers first, without a name. Elsewhere such a field may be the rest of an unquoted one.
+        for (int i = 1; i < columns.size(); i++) {
             if (columns.get(i).isEmpty() && fields.get(i).isPresent()) {
                 throw new IllegalArgumentException("has something in column " + (i + 1) + ", which has no name");
             }

@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// Cuts a stream into lines: the bytes up to a line feed, which belongs to none, or up to the end. Carriage returns and
-/// bytes that are no text stay as they are.
+/// bytes that are no text stay as they are, except in CSV whose first line ends in a carriage return alone: there
+/// each one ends a line.
 final class LineReader {
     private static final int BUFFER_BYTES_AT_FIRST = 64 * 1024;
 
@@ -20,6 +21,7 @@ final class LineReader {
     private long bytesBeforeBuffer;
     private char separator = ',';
     private boolean quoted;
+    private boolean returnsEndLines;
     /// Whether a quote here would begin a field, or go on with one: anywhere else it is a character like any other.
     private boolean mayQuote = true;
 
@@ -51,9 +53,14 @@ final class LineReader {
         while (true) {
             for (int i = searched; i < limit; i++) {
                 if (quotes) {
+                    if (lines == 0 && !quoted && i > lineStart && buffer[i - 1] == '\r' && buffer[i] != '\n') {
+                        returnsEndLines = true;
+                        mayQuote = true;
+                        return Optional.of(take(i - 1, i));
+                    }
                     look(buffer[i]);
                 }
-                if (buffer[i] == '\n' && !quoted) {
+                if (isLineEnd(buffer[i]) && !quoted) {
                     return Optional.of(take(i, i + 1));
                 }
             }
@@ -73,6 +80,10 @@ final class LineReader {
         }
     }
 
+    private boolean isLineEnd(byte one) {
+        return one == '\n' || (returnsEndLines && one == '\r');
+    }
+
     private void look(byte one) {
         boolean quote = one == '"';
         if (quoted) {
@@ -80,7 +91,7 @@ final class LineReader {
             mayQuote = quote;
         } else {
             quoted = quote && mayQuote;
-            mayQuote = one == separator || one == '\n';
+            mayQuote = one == separator || isLineEnd(one);
         }
     }
 

@@ -1,11 +1,14 @@
 package io.weirlog.cli;
 
-import java.util.LinkedHashMap;
+import io.weirlog.record.RecordHeader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /// How lines become records.
 final class RecordFlags {
@@ -19,6 +22,18 @@ final class RecordFlags {
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    static final class HeaderConverter implements ITypeConverter<RecordHeader> {
+        @Override
+        public RecordHeader convert(String text) {
+            int equals = text.indexOf('=');
+            if (equals < 0) {
+                throw new TypeConversionException("'" + text + "' should be in NAME=VALUE format");
+            }
+            return new RecordHeader(
+                    text.substring(0, equals), text.substring(equals + 1).getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -50,8 +65,9 @@ final class RecordFlags {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
+            converter = HeaderConverter.class,
             description = "A header of all records; may be given several times.")
-    private Map<String, String> headers = new LinkedHashMap<>();
+    private List<RecordHeader> headers = List.of();
 
     @Option(
             names = "--keep-partitions",
@@ -91,7 +107,7 @@ final class RecordFlags {
         return keys.key;
     }
 
-    Map<String, String> headers() {
+    List<RecordHeader> headers() {
         return headers;
     }
 

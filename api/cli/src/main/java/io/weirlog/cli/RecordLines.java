@@ -1,14 +1,11 @@
 package io.weirlog.cli;
 
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,7 +24,6 @@ final class RecordLines {
     private final Optional<Integer> partition;
     private final RecordFlags flags;
     private final Optional<byte[]> keySeparator;
-    private final List<RecordHeader> headers = new ArrayList<>();
     private final Consumer<String> notes;
     /// Of CSV, once its heading was read.
     private Optional<CsvRecords> rows = Optional.empty();
@@ -44,7 +40,6 @@ final class RecordLines {
         this.partition = partition;
         this.flags = flags;
         this.keySeparator = flags.keySeparator().map(RecordLines::utf8);
-        flags.headers().forEach((name, value) -> headers.add(new RecordHeader(name, utf8(value))));
     }
 
     private static byte[] utf8(String text) {
@@ -66,11 +61,19 @@ final class RecordLines {
         return switch (flags.form()) {
             case TEXT, HEX -> true;
             case JSON -> !isBlank(line);
-            case CSV -> !isBlank(line) && isRow(line, number);
+            case CSV -> isRow(line, number);
         };
     }
 
     private boolean isRow(byte[] line, long number) throws CommandFailed {
+        if (isBlank(line)) {
+            if (!toldOfBareRows && rows.filter(CsvRecords::hasOneColumn).isPresent()) {
+                toldOfBareRows = true;
+                notes.accept("line " + number + " is empty: such lines are left out. A record without a value needs its"
+                        + " key beside it (--print key,value), or --format json");
+            }
+            return false;
+        }
         if (rows.isEmpty()
                 && SEPARATOR_LINE
                         .matcher(new String(line, StandardCharsets.ISO_8859_1))
@@ -79,6 +82,7 @@ final class RecordLines {
         }
         if (rows.isEmpty()) {
             rows = Optional.of(readAs(number, () -> CsvRecords.below(line)));
+            rows.get().unusedColumns().ifPresent(notes);
             return false;
         }
         if (!rows.get().isBare(line)) {
@@ -166,7 +170,7 @@ final class RecordLines {
                 case JSON -> keyed(JsonRecords.parse(topic, line, flags.keepPartitions()));
                 case CSV -> keyed(rows.orElseThrow().record(topic, line, flags.keepPartitions()));
             };
-            for (var header : headers) {
+            for (var header : flags.headers()) {
                 record = record.withHeader(header.key(), header.value());
             }
             return partition.isPresent() ? record.toPartition(partition.get()) : record;

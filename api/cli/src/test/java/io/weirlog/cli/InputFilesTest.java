@@ -97,6 +97,11 @@ class InputFilesTest {
                 "\ufeffKey , VALUE\nann,\"two books, one lamp\"\n,M\u00fcller\n",
                 "\n \nkey,value\n\nann,\"two books, one lamp\"\n  \n,M\u00fcller\n\n\n",
                 "key,value,\nann,\"two books, one lamp\",\n,M\u00fcller,\n",
+                "key,value\rann,\"two books, one lamp\"\r,M\u00fcller\r",
+                "\"value\";key\r\"two books, one lamp\";ann\r\"M\u00fcller\";",
+                "key,value\r\r\nann,\"two books, one lamp\"\r\r\n,M\u00fcller\r\r\n",
+                "key;value;price, net\nann;two books, one lamp;1,5\n;M\u00fcller;\n",
+                ",key,value\n0,ann,\"two books, one lamp\"\n1,,M\u00fcller\n",
                 "value,key\n\"two books, one lamp\",ann\nM\u00fcller,\n",
                 "key,value\nann,\"two books, one lamp\"\n,M\u00fcller\n,\n , \n"
             })
@@ -117,6 +122,38 @@ class InputFilesTest {
     }
 
     @Test
+    void returnsEndLinesOnlyWhereTheFirstLineEndsSo() throws Exception {
+        assertEquals(List.of("null=a\rb", "null=c"), read("value\r\"a\rb\"\rc\r", "csv"));
+        sent.clear();
+        assertEquals(List.of("null=a\rb"), read("value\r\na\rb\r\n", "csv"));
+    }
+
+    @Test
+    void unusedColumnsAreLeftOutWithANote() throws Exception {
+        assertEquals(List.of("a=b"), read("Key,Remark,value,remark,offset\na,x,b,y,5\n", "csv"));
+        assertEquals(1, notes.size(), notes::toString);
+        assertTrue(notes.getFirst().contains("left out: 'remark';"), notes::toString);
+    }
+
+    /// `consume --format csv` prints a tombstone so.
+    @Test
+    void anEmptyLineOfASingleColumnIsLeftOutWithANote() throws Exception {
+        assertEquals(List.of("null=a", "null=b"), read("value\na\n\nb\n\n", "csv"));
+        assertEquals(1, notes.size(), notes::toString);
+        assertTrue(notes.getFirst().startsWith("line 3 is empty"), notes::toString);
+    }
+
+    @Test
+    void headersMayShareAName() throws Exception {
+        send("v\n".getBytes(UTF_8), "-H", "trace=a", "-H", "trace=b=c");
+        assertEquals(
+                List.of("trace:a", "trace:b=c"),
+                sent.getFirst().headers().stream()
+                        .map(header -> header.key() + ":" + text(header.value()))
+                        .toList());
+    }
+
+    @Test
     void whatIsNoTableIsToldWithItsCause() {
         assertTrue(refusal("Orders of May\n\nkey,value\na,b\n", "csv").contains("line 1 has a column 'orders of may'"));
         assertTrue(
@@ -130,6 +167,10 @@ class InputFilesTest {
                 "2026-01-31T12:00:00Z",
                 "2026-01-31 12:00:00Z",
                 "2026-01-31T12:00Z",
+                "2026-01-31T12:00:00+0000",
+                "2026-01-31 07:00:00 -0500",
+                "2026-01-31 13:00:00+01",
+                "2026-01-31 12:00:00 UTC",
                 "2026-01-31T17:30:00+05:30",
                 " 2026-01-31T12:00:00.000+00:00 "
             })

@@ -20,12 +20,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(strings = {"0.1.0", "0.2.0"})
 class ReleasedUsageTest {
-    /// Lines of 0.1.0 that are gone, and why nobody misses them.
+    /// Lines of a release that are gone, and why nobody misses them.
     private static final Map<String, String> GONE = Map.of(
             "weirlog tls init --client: 1 values, repeatable, default [client]",
             "it is made as before, unless a folder has one already: then init used to fail",
             "weirlog probe --http-port: 1 values, default 7180",
-            "the node's configuration may say another one; without it, the default is as before");
+            "the node's configuration may say another one; without it, the default is as before",
+            "weirlog produce --header: 1 values, repeatable, default {}",
+            "the default is still no header, printed as [] since names may repeat",
+            "weirlog produce -H: 1 values, repeatable, default {}",
+            "as for --header");
 
     private final String version;
 

@@ -1,13 +1,19 @@
 package io.weirlog.server.config;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// Sizes such as `64MiB` and durations such as `30s`, read and written.
+/// Sizes such as `64MiB` and durations such as `30s`, read and written; and times.
 public final class Units {
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18})\\s*([A-Za-z]*)");
     private static final Pattern PLAIN = Pattern.compile("-?\\d+");
+    private static final Pattern TIME = Pattern.compile(
+            "([-+\\d]+)(?:T| +)(\\d\\d:\\d\\d)(:[\\d.]+)? *(?:Z|UTC|([-+]\\d\\d)(?::?(\\d\\d))?)",
+            Pattern.CASE_INSENSITIVE);
     private static final long KIB = 1024;
     private static final Map<String, Long> BYTES = Map.ofEntries(
             Map.entry("", 1L),
@@ -96,5 +102,20 @@ public final class Units {
             return seconds / 3_600 + "h";
         }
         return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
+    }
+
+    /// A time with its zone, as in ISO 8601 and RFC 3339. A blank may stand for the `T` and before the zone, which is
+    /// `Z`, `UTC`, or an offset such as `+01:00`, `+0100` or `+01`.
+    ///
+    /// @throws DateTimeParseException if it is none
+    public static Instant parseTime(String text) {
+        var parts = TIME.matcher(text.strip());
+        if (!parts.matches()) {
+            return Instant.parse(text.strip());
+        }
+        var seconds = Objects.requireNonNullElse(parts.group(3), ":00");
+        var zone =
+                parts.group(4) == null ? "Z" : parts.group(4) + ":" + Objects.requireNonNullElse(parts.group(5), "00");
+        return Instant.parse(parts.group(1) + "T" + parts.group(2) + seconds + zone);
     }
 }
