@@ -1,9 +1,9 @@
 package io.weirlog.cli;
 
-import io.weirlog.client.Admin;
 import io.weirlog.client.Consumer;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.Isolation;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "consume", description = "Print the records of topics.")
 final class ConsumeCommand implements Callable<Integer> {
-    /// How long one poll waits when there is no end.
-    private static final Duration FOLLOW_POLL = Duration.ofHours(1);
+    /// How long one poll waits when there is no end. Markers end no poll, and a group commits past them after one.
+    private static final Duration FOLLOW_POLL = Duration.ofSeconds(1);
 
     private final Streams streams;
 
@@ -102,6 +102,13 @@ final class ConsumeCommand implements Callable<Integer> {
             description = "Where you are: read from a follower in this broker.rack where one is in sync.")
     private String rack = "";
 
+    @Option(
+            names = "--isolation",
+            paramLabel = "LEVEL",
+            description = "read_committed leaves out aborted transactions and stops at the first open one; default"
+                    + " read_uncommitted, all records.")
+    private Isolation isolation = Isolation.READ_UNCOMMITTED;
+
     ConsumeCommand(Streams streams) {
         this.streams = streams;
     }
@@ -111,7 +118,9 @@ final class ConsumeCommand implements Callable<Integer> {
         void printed(ConsumerRecord record);
 
         /// All of that has got through.
-        void flushed();
+        ///
+        /// @param whole whether everything was printed that the consumer has returned
+        void flushed(boolean whole);
     }
 
     private static final Follower NOBODY = new Follower() {
@@ -119,7 +128,7 @@ final class ConsumeCommand implements Callable<Integer> {
         public void printed(ConsumerRecord record) {}
 
         @Override
-        public void flushed() {}
+        public void flushed(boolean whole) {}
     };
 
     @Override
@@ -132,7 +141,7 @@ final class ConsumeCommand implements Callable<Integer> {
             if (group.name().isPresent()) {
                 consumeInGroup(client, group.name().get());
             } else {
-                var options = last.isPresent() ? lastOptions(client.admin(), last.get()) : options();
+                var options = last.isPresent() ? lastOptions(client, last.get()) : options();
                 try (var consumer = client.consumer(options)) {
                     print(consumer, NOBODY);
                 }
@@ -162,36 +171,33 @@ final class ConsumeCommand implements Callable<Integer> {
         }
     }
 
+    private ConsumerOptions.Builder reader() {
+        return ConsumerOptions.builder().rack(rack).isolation(isolation);
+    }
+
     private ConsumerOptions options() {
-        var options = ConsumerOptions.builder().start(from).rack(rack);
+        var options = reader().start(from);
         for (var topic : topics) {
             partition.ifPresentOrElse(number -> options.partition(topic, number), () -> options.topic(topic));
         }
         return options.build();
     }
 
-    /// Offsets that compaction or transactions have left empty count as records.
-    private ConsumerOptions lastOptions(Admin admin, long count) {
+    private ConsumerOptions lastOptions(WeirlogClient client, long count) throws CommandFailed {
         var partitions = topics.stream()
-                .flatMap(topic -> admin.describeTopic(topic).partitions().stream()
+                .flatMap(topic -> client.admin().describeTopic(topic).partitions().stream()
                         .map(described -> new PartitionRef(topic, described.partition())))
                 .filter(one -> partition.isEmpty() || partition.get() == one.partition())
                 .toList();
-        var options = ConsumerOptions.builder().rack(rack);
-        var starts = admin.listOffsets(partitions, StartAt.earliest());
-        var ends = admin.listOffsets(partitions, StartAt.latest());
-        for (int i = 0; i < partitions.size(); i++) {
-            long start = starts.get(i).offset().orElse(0);
-            long end = ends.get(i).offset().orElse(start);
-            var one = partitions.get(i);
-            options.partition(one.topic(), one.partition(), StartAt.offset(Math.max(start, end - count)));
-        }
+        var options = reader();
+        LastRecords.starts(client, this::reader, partitions, count)
+                .forEach((one, start) -> options.partition(one.topic(), one.partition(), StartAt.offset(start)));
         return options.build();
     }
 
     private void consumeInGroup(WeirlogClient client, String name) throws CommandFailed {
         var printed = new PrintedOffsets();
-        var options = group.options(name, topics, from).rack(rack);
+        var options = group.options(name, topics, from).rack(rack).isolation(isolation);
         if (group.commits()) {
             options.listener(printed);
         }
@@ -203,8 +209,11 @@ final class ConsumeCommand implements Callable<Integer> {
                 }
 
                 @Override
-                public void flushed() {
+                public void flushed(boolean whole) {
                     printed.flushed();
+                    if (whole) {
+                        printed.reached(consumer);
+                    }
                     if (group.commits()) {
                         printed.commit(consumer);
                     }
@@ -230,12 +239,13 @@ final class ConsumeCommand implements Callable<Integer> {
                 printer.print(record);
                 follower.printed(record);
             }
+            var whole = left >= records.size();
             left -= Math.min(left, records.size());
             // Flushes, and tells that nobody reads any more, as in `consume orders | head`.
             if (streams.out().checkError()) {
                 break;
             }
-            follower.flushed();
+            follower.flushed(whole);
             if (!records.isEmpty()) {
                 // Only now: whoever reads the output may have taken long.
                 idle = new Idleness(timeout, System.nanoTime());

@@ -40,7 +40,7 @@ public record GroupDescription(
 
     /// @param committed where the group reads on; empty if nothing was committed
     /// @param highWatermark the end of what can be read; empty if the partition's leader could not be asked
-    /// @param lagRecords how many offsets lie between the two; empty if the leader could not be asked
+    /// @param lagRecords how many records lie between the two; empty if the leader could not be asked
     /// @param lagAge how long the first record that was not committed has been there; empty if that is not known
     /// @param member who may own it, if anybody
     public record Partition(

@@ -62,23 +62,40 @@ final class OffsetReader {
                 ? query(asked.getPosition())
                 : new OffsetQuery.EndOfEpoch(new LeaderEpoch(asked.getEndOfLeaderEpoch()));
         return reads.list(id, query, isolation).thenApply(outcome -> switch (outcome) {
-            case OffsetOutcome.Found found -> put(id, query, found, listed);
+            case OffsetOutcome.Found found -> put(id, query, found, asked.getCountRecords(), listed);
             case OffsetOutcome.TooLate(var _, var epoch) -> listed.setLeaderEpoch(epoch.value());
+            case OffsetOutcome.Refused(ReadRefusal.OutOfRange(var start, var _))
+            when asked.getCountRecords() && asked.getPosition().getOffset() < start.value() ->
+                withBacklog(id, start, true, listed);
             case OffsetOutcome.Refused(var refusal) ->
                 listed.setProblem(problems.of(topic, id, asked.getPosition().getOffset(), refusal));
         });
     }
 
     private ListedOffset.Builder put(
-            TopicPartition id, OffsetQuery query, OffsetOutcome.Found found, ListedOffset.Builder listed) {
-        var time = switch (query) {
-            case OffsetQuery.Earliest _, OffsetQuery.At _ ->
-                reads.batchTime(id, found.offset().value());
-            case OffsetQuery.AtTime _, OffsetQuery.LatestTime _, OffsetQuery.Latest _, OffsetQuery.EndOfEpoch _ ->
-                found.timestampMillis();
+            TopicPartition id,
+            OffsetQuery query,
+            OffsetOutcome.Found found,
+            boolean counted,
+            ListedOffset.Builder listed) {
+        listed.setLeaderEpoch(found.epoch().value());
+        return switch (query) {
+            case OffsetQuery.Earliest _, OffsetQuery.At _ -> withBacklog(id, found.offset(), counted, listed);
+            case OffsetQuery.AtTime _, OffsetQuery.LatestTime _, OffsetQuery.Latest _, OffsetQuery.EndOfEpoch _ -> {
+                found.timestampMillis().ifPresent(millis -> listed.setTimestamp(RecordCodec.timestamp(millis)));
+                yield listed.setOffset(found.offset().value());
+            }
         };
-        time.ifPresent(millis -> listed.setTimestamp(RecordCodec.timestamp(millis)));
-        return listed.setOffset(found.offset().value())
-                .setLeaderEpoch(found.epoch().value());
+    }
+
+    private ListedOffset.Builder withBacklog(
+            TopicPartition id, Offset offset, boolean counted, ListedOffset.Builder listed) {
+        reads.backlog(id, offset.value(), counted).ifPresent(backlog -> {
+            backlog.firstMillis().ifPresent(millis -> listed.setTimestamp(RecordCodec.timestamp(millis)));
+            if (counted) {
+                listed.setUnreadRecords(backlog.records());
+            }
+        });
+        return listed.setOffset(offset.value());
     }
 }

@@ -4,11 +4,8 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.TimestampAndOffset;
-import io.weirlog.record.BatchFormat;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.PartitionView;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -82,28 +79,5 @@ final class OffsetSearch {
 
     private static OffsetOutcome found(Offset offset, LeaderEpoch epoch) {
         return new OffsetOutcome.Found(offset, OptionalLong.empty(), epoch);
-    }
-
-    /// When the first record of the batch was made that holds the first record at or after an offset; empty at the
-    /// end of what can be read, and where no time is known. Reads no more than the batch's header.
-    OptionalLong batchTime(long offset) throws IOException {
-        var log = view.log();
-        var from = new Offset(Math.max(offset, log.logStartOffset().value()));
-        if (!end.isAfter(from)) {
-            return OptionalLong.empty();
-        }
-        return switch (log.read(from, 1, end)) {
-            case ReadResult.OutOfRange _ -> OptionalLong.empty();
-            case ReadResult.Slice(var slice) -> {
-                try (slice) {
-                    if (slice.isEmpty()) {
-                        yield OptionalLong.empty();
-                    }
-                    var header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
-                    slice.copyTo(0, header);
-                    yield RecordBatch.at(header, 0).firstTimestamp();
-                }
-            }
-        };
     }
 }

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,7 +96,8 @@ final class PartitionReader {
             return Optional.empty();
         }
         var lag = PartitionLag.newBuilder().setAssignment(cursor.assignment).setRecords(known - cursor.position);
-        reads.batchTime(cursor.id, cursor.position).ifPresent(time -> {
+        var backlog = reads.backlog(cursor.id, cursor.position, false);
+        backlog.map(Backlog::firstMillis).orElseGet(OptionalLong::empty).ifPresent(time -> {
             var millis = Math.max(0, nowMillis - time);
             lag.setAge(Duration.newBuilder().setSeconds(millis / 1000).setNanos((int) (millis % 1000) * 1_000_000));
         });

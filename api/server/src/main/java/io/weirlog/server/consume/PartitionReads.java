@@ -260,15 +260,15 @@ public final class PartitionReads {
         return log.filter(_ -> offset > 0).flatMap(open -> open.epochAt(new Offset(offset - 1)));
     }
 
-    /// As [OffsetSearch#batchTime]; also empty if this broker does not lead the partition.
-    OptionalLong batchTime(TopicPartition id, long offset) {
+    /// As [Backlog#of]; empty if this broker does not lead the partition, or cannot read it.
+    Optional<Backlog> backlog(TopicPartition id, long offset, boolean counted) {
         try {
             return view(id) instanceof PartitionView.Leading leader
-                    ? new OffsetSearch(leader, IsolationLevel.READ_UNCOMMITTED).batchTime(offset)
-                    : OptionalLong.empty();
+                    ? Optional.of(Backlog.of(leader.log(), offset, leader.highWatermark(), counted))
+                    : Optional.empty();
         } catch (LogClosedException | IOException e) {
-            LOG.debug("the time of a record of {} cannot be read", id, e);
-            return OptionalLong.empty();
+            LOG.debug("the unread records of {} cannot be counted", id, e);
+            return Optional.empty();
         }
     }
 

@@ -39,7 +39,9 @@ final class GroupLags {
             if (!offset.getTopic().isEmpty()) {
                 queries.add(query(offset, EARLIEST));
                 queries.add(query(offset, LATEST));
-                queries.add(query(offset, next(offset)));
+                queries.add(query(offset, next(offset)).toBuilder()
+                        .setCountRecords(true)
+                        .build());
             }
         }
         return ends.list(queries).thenApply(listed -> with(group, listed));
@@ -101,6 +103,9 @@ final class GroupLags {
             answer.setHighWatermark(latest.getOffset());
             var next = answer.hasCommitted() ? answer.getCommitted().getNextOffset() : earliest.getOffset();
             var lag = Math.max(0, latest.getOffset() - Math.max(next, earliest.getOffset()));
+            if (at.hasUnreadRecords()) {
+                lag = Math.min(lag, at.getUnreadRecords());
+            }
             answer.setLagRecords(lag);
             // What was committed may be deleted by now: then the first record that is left counts.
             var unread = next < earliest.getOffset() ? earliest : at;

@@ -11,6 +11,7 @@ import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
+import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListTopicsRequest;
@@ -27,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 /// The calls of this node's services that answer requests over HTTP. Each has a deadline.
 final class JsonCalls {
     static final Duration WAIT_MAX = Duration.ofSeconds(30);
-    static final Set<String> READ_PARAMETERS =
-            new LinkedHashSet<>(List.of("partition", "offset", "max_records", "max_bytes", "wait", "encoding"));
+    static final Set<String> READ_PARAMETERS = new LinkedHashSet<>(
+            List.of("partition", "offset", "max_records", "max_bytes", "wait", "encoding", "isolation"));
     static final Set<String> LIST_PARAMETERS = new LinkedHashSet<>(List.of("page_size", "page_token"));
 
     /// What a call may take beyond the time that it was told to wait.
@@ -93,14 +94,16 @@ final class JsonCalls {
         var wait = query.text("wait");
         var waitMax = wait.isPresent() ? JsonFields.duration("wait", wait.get(), WAIT_MAX) : Duration.ZERO;
         var base64 = isBase64(query.text("encoding"));
+        var isolation = isolation(query);
         var request = FetchRequest.newBuilder()
+                .setIsolation(isolation)
                 .setMinBytes(waitMax.isZero() ? 0 : 1)
                 .setMaxBytes(bytesMax)
                 .setMaxWait(RecordsJson.proto(waitMax))
                 .addPartitions(FetchPartition.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition)
-                        .setOffset(offset(topic, partition, query.text("offset"))));
+                        .setOffset(offset(topic, partition, query.text("offset"), isolation)));
         var fetched = consumer(waitMax).fetch(request.build()).getPartitions(0);
         if (fetched.hasProblem()) {
             throw new HttpRefusal(fetched.getProblem());
@@ -116,7 +119,15 @@ final class JsonCalls {
         };
     }
 
-    private long offset(String topic, int partition, Optional<String> wanted) throws HttpRefusal {
+    static Isolation isolation(Query query) throws HttpRefusal {
+        return switch (query.text("isolation").orElse("read_uncommitted")) {
+            case "read_uncommitted" -> Isolation.ISOLATION_READ_UNCOMMITTED;
+            case "read_committed" -> Isolation.ISOLATION_READ_COMMITTED;
+            default -> throw HttpRefusal.of("'isolation' must be read_uncommitted or read_committed");
+        };
+    }
+
+    private long offset(String topic, int partition, Optional<String> wanted, Isolation isolation) throws HttpRefusal {
         var text = wanted.orElse("earliest");
         var position = StartPosition.newBuilder();
         switch (text) {
@@ -132,6 +143,7 @@ final class JsonCalls {
         }
         var listed = consumer(Duration.ZERO)
                 .listOffsets(ListOffsetsRequest.newBuilder()
+                        .setIsolation(isolation)
                         .addPartitions(ListOffsetsPartition.newBuilder()
                                 .setTopic(topic)
                                 .setPartition(partition)

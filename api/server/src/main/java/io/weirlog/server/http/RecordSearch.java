@@ -6,9 +6,12 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
+import io.weirlog.v1.Isolation;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.SortedMap;
@@ -27,6 +30,7 @@ final class RecordSearch {
 
     private final Function<Duration, ConsumerServiceBlockingStub> consumer;
     private final String topic;
+    private final Isolation isolation;
     private final Masks masks;
     private final RecordFilter filter;
     private final FoundRecords found;
@@ -38,19 +42,21 @@ final class RecordSearch {
     /// Partitions that cannot be read now, each with the reason.
     private final SortedMap<Integer, Problem> problems;
 
+    private final Map<Integer, Long> scannedByPartition = new HashMap<>();
     private long scannedRecords;
     private long scannedBytes;
 
     /// @param consumer makes calls that may wait so long
     RecordSearch(
             Function<Duration, ConsumerServiceBlockingStub> consumer,
-            String topic,
+            SearchCalls.Scope scope,
             SearchCalls.Beginnings beginnings,
             RecordFilter filter,
             Masks masks,
             FoundRecords found) {
         this.consumer = consumer;
-        this.topic = topic;
+        this.topic = scope.topic();
+        this.isolation = scope.isolation();
         this.positions = new TreeMap<>(beginnings.positions());
         this.unread = new LinkedHashSet<>(positions.keySet());
         this.problems = new TreeMap<>(beginnings.problems());
@@ -89,6 +95,7 @@ final class RecordSearch {
             return false;
         }
         var request = FetchRequest.newBuilder()
+                .setIsolation(isolation)
                 .setMinBytes(wait.isZero() ? 0 : 1)
                 .setMaxBytes(FETCH_BYTES)
                 .setMaxWait(RecordsJson.proto(wait));
@@ -138,6 +145,7 @@ final class RecordSearch {
                 break;
             }
             scannedRecords++;
+            scannedByPartition.merge(partition, 1L, Long::sum);
             scannedBytes += record.getKey().size() + record.getValue().size();
             if (filter.takes(record)) {
                 found.add(partition, record);
@@ -145,7 +153,10 @@ final class RecordSearch {
         }
         var moved = next > position(partition);
         positions.put(partition, next);
-        if (next >= fetched.getHighWatermark() && (fetched.getHighWatermark() > 0 || !anyRecords)) {
+        long end = isolation == Isolation.ISOLATION_READ_COMMITTED
+                ? fetched.getLastStableOffset()
+                : fetched.getHighWatermark();
+        if (next >= end && (fetched.getHighWatermark() > 0 || !anyRecords)) {
             return unread.remove(partition);
         }
         if (moved) {
@@ -153,6 +164,20 @@ final class RecordSearch {
             unread.add(partition);
         }
         return moved;
+    }
+
+    /// Whether every partition was read to its end, or has a problem.
+    boolean isAtEnd() {
+        return unread.isEmpty();
+    }
+
+    boolean hasScanned() {
+        return scannedRecords > 0;
+    }
+
+    /// Whether a partition was readable and had fewer records than this.
+    boolean hadFewer(int partition, long records) {
+        return !problems.containsKey(partition) && scannedByPartition.getOrDefault(partition, 0L) < records;
     }
 
     /// @param leftOut partitions of the topic that are not searched
@@ -165,7 +190,7 @@ final class RecordSearch {
                 positions.entrySet().stream()
                         .map(entry -> entry.getKey() + ":" + entry.getValue())
                         .collect(Collectors.joining(",")));
-        json.addProperty("at_end", unread.isEmpty());
+        json.addProperty("at_end", isAtEnd());
         json.addProperty("scanned_records", scannedRecords);
         if (leftOut > 0) {
             json.addProperty("left_out_partitions", leftOut);

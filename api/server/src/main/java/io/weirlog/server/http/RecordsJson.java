@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
+import io.weirlog.server.config.Units;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
@@ -189,7 +190,7 @@ final class RecordsJson {
 
     private static Timestamp timestamp(String text, String where) throws HttpRefusal {
         try {
-            var time = Instant.parse(text);
+            var time = Units.parseTime(text);
             return Timestamp.newBuilder()
                     .setSeconds(time.getEpochSecond())
                     .setNanos(time.getNano())
@@ -248,6 +249,7 @@ final class RecordsJson {
         json.addProperty("partition", fetched.getPartition());
         json.addProperty("log_start_offset", fetched.getLogStartOffset());
         json.addProperty("high_watermark", fetched.getHighWatermark());
+        json.addProperty("last_stable_offset", fetched.getLastStableOffset());
         json.addProperty("next_offset", cut ? records.get(recordsMax - 1).getOffset() + 1 : fetched.getNextOffset());
         var list = new JsonArray();
         records.stream().limit(recordsMax).forEach(record -> list.add(record(record, base64)));

@@ -1,16 +1,17 @@
 package io.weirlog.server.http;
 
 import com.google.protobuf.Timestamp;
+import io.weirlog.server.config.Units;
 import io.weirlog.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.weirlog.v1.ConsumerServiceGrpc.ConsumerServiceBlockingStub;
 import io.weirlog.v1.DescribeTopicRequest;
+import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.StartPosition;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -27,8 +28,8 @@ import java.util.regex.Pattern;
 
 /// Finds out where a search through records begins.
 final class SearchCalls {
-    static final Set<String> PARAMETERS = new LinkedHashSet<>(
-            List.of("partitions", "from", "next", "key", "value", "header", "max_records", "wait", "encoding"));
+    static final Set<String> PARAMETERS = new LinkedHashSet<>(List.of(
+            "partitions", "from", "next", "key", "value", "header", "max_records", "wait", "encoding", "isolation"));
 
     private static final int RECORDS_DEFAULT = 100;
     private static final int RECORDS_MAX = 1_000;
@@ -36,12 +37,16 @@ final class SearchCalls {
     /// How many of the newest records are looked through for what is wanted.
     private static final int NEWEST_SEARCHED = 10_000;
 
+    private static final long WIDENING_NANOS_MAX = Duration.ofSeconds(1).toNanos();
     private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,7})(?:-([0-9]{1,7}))?");
     private static final Pattern POSITION = Pattern.compile("([0-9]{1,7}):([0-9]{1,18})");
 
     private final Function<Duration, ConsumerServiceBlockingStub> consumer;
     private final Supplier<AdminServiceBlockingStub> admin;
     private final Masks masks;
+
+    /// The records that a search can see.
+    record Scope(String topic, Isolation isolation) {}
 
     /// Where a search begins in each partition.
     ///
@@ -69,22 +74,28 @@ final class SearchCalls {
         var base64 = JsonCalls.isBase64(query.text("encoding"));
         var next = text(query, "next");
         var from = query.text("from").orElse("newest");
-        var newest = next.isEmpty() && from.equals("newest");
-        int leftOut = 0;
-        Beginnings beginnings;
+        var scope = new Scope(topic, JsonCalls.isolation(query));
+        Function<Beginnings, RecordSearch> search = beginnings -> new RecordSearch(
+                consumer,
+                scope,
+                beginnings,
+                filter,
+                masks,
+                new FoundRecords(recordsMax, next.isEmpty() && from.equals("newest")));
         if (next.isPresent()) {
-            beginnings = new Beginnings(positions(next.get()));
-        } else {
-            int count = partitions(topic);
-            var partitions = chosen(topic, count, text(query, "partitions"));
-            leftOut = text(query, "partitions").isEmpty() ? count - partitions.size() : 0;
-            beginnings = newest
-                    ? newest(topic, partitions, filter.takesAll() ? recordsMax : NEWEST_SEARCHED)
-                    : beginnings(topic, partitions, from);
+            return new HttpAnswer(
+                    200,
+                    search.apply(new Beginnings(positions(next.get())))
+                            .run(waitMax)
+                            .answer(0, base64));
         }
-        var found = new FoundRecords(recordsMax, newest);
-        var search = new RecordSearch(consumer, topic, beginnings, filter, masks, found).run(waitMax);
-        return new HttpAnswer(200, search.answer(leftOut, base64));
+        int count = partitions(topic);
+        var partitions = chosen(topic, count, text(query, "partitions"));
+        int leftOut = text(query, "partitions").isEmpty() ? count - partitions.size() : 0;
+        var done = from.equals("newest")
+                ? newest(scope, partitions, filter.takesAll() ? recordsMax : NEWEST_SEARCHED, search, waitMax)
+                : search.apply(beginnings(scope, partitions, from)).run(waitMax);
+        return new HttpAnswer(200, done.answer(leftOut, base64));
     }
 
     private static Optional<String> text(Query query, String name) {
@@ -136,39 +147,71 @@ final class SearchCalls {
         return partitions;
     }
 
+    /// Searches the last records. Not every offset has one, so a partition that had too few is searched again from
+    /// further back.
+    ///
     /// @param records of all partitions together, more or less
-    private Beginnings newest(String topic, SortedSet<Integer> partitions, int records) throws HttpRefusal {
+    private RecordSearch newest(
+            Scope scope,
+            SortedSet<Integer> partitions,
+            int records,
+            Function<Beginnings, RecordSearch> search,
+            Duration wait)
+            throws HttpRefusal {
         long each = Math.clamp(NEWEST_SEARCHED / partitions.size(), 1, records);
-        var starts = listed(topic, partitions, earliest()).positions;
+        var starts = listed(scope, partitions, earliest()).positions;
         // A partition whose end is unknown gets no position: its oldest records would pass for new ones.
-        var ends = listed(topic, partitions, latest());
-        ends.positions.replaceAll((partition, end) -> Math.max(starts.getOrDefault(partition, 0L), end - each));
-        return ends;
+        var beginnings = listed(scope, partitions, latest());
+        var positions = beginnings.positions;
+        positions.replaceAll((partition, end) -> Math.max(starts.getOrDefault(partition, 0L), end - each));
+        var done = search.apply(beginnings).run(Duration.ZERO);
+        long untilNanos = System.nanoTime() + WIDENING_NANOS_MAX;
+        for (long step = 2 * each; done.isAtEnd() && System.nanoTime() - untilNanos < 0; step *= 4) {
+            var widened = false;
+            for (var position : positions.entrySet()) {
+                long start = starts.getOrDefault(position.getKey(), 0L);
+                if (position.getValue() > start && done.hadFewer(position.getKey(), each)) {
+                    position.setValue(Math.max(start, position.getValue() - step));
+                    widened = true;
+                }
+            }
+            if (!widened) {
+                break;
+            }
+            var wider = search.apply(beginnings).run(Duration.ZERO);
+            if (!wider.isAtEnd()) {
+                break; // It has not come to the newest records.
+            }
+            done = wider;
+        }
+        return done.hasScanned() || wait.isZero()
+                ? done
+                : search.apply(beginnings).run(wait);
     }
 
-    private Beginnings beginnings(String topic, SortedSet<Integer> partitions, String from) throws HttpRefusal {
+    private Beginnings beginnings(Scope scope, SortedSet<Integer> partitions, String from) throws HttpRefusal {
         if (from.equals("earliest")) {
-            return listed(topic, partitions, earliest());
+            return listed(scope, partitions, earliest());
         }
-        var ends = listed(topic, partitions, latest());
+        var ends = listed(scope, partitions, latest());
         if (from.equals("latest")) {
             return ends;
         }
         if (from.matches("[0-9]{1,18}")) {
             // Partitions have different lengths, and begin at different offsets.
             long offset = Long.parseLong(from);
-            var starts = listed(topic, partitions, earliest()).positions;
+            var starts = listed(scope, partitions, earliest()).positions;
             ends.positions.replaceAll(
                     (partition, end) -> Math.clamp(offset, Math.min(starts.getOrDefault(partition, 0L), end), end));
             return ends;
         }
         try {
-            var time = Instant.parse(from);
+            var time = Units.parseTime(from);
             var timestamp =
                     Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano());
             var since = StartPosition.newBuilder().setTimestamp(timestamp).build();
             // Where no record is that young, there is nothing to read yet.
-            ends.positions.putAll(listed(topic, partitions, since).positions);
+            ends.positions.putAll(listed(scope, partitions, since).positions);
             return ends;
         } catch (DateTimeParseException e) {
             throw HttpRefusal.of(
@@ -188,10 +231,10 @@ final class SearchCalls {
                 .build();
     }
 
-    private Beginnings listed(String topic, SortedSet<Integer> partitions, StartPosition position) throws HttpRefusal {
-        var request = ListOffsetsRequest.newBuilder();
+    private Beginnings listed(Scope scope, SortedSet<Integer> partitions, StartPosition position) throws HttpRefusal {
+        var request = ListOffsetsRequest.newBuilder().setIsolation(scope.isolation());
         partitions.forEach(partition -> request.addPartitions(ListOffsetsPartition.newBuilder()
-                .setTopic(topic)
+                .setTopic(scope.topic())
                 .setPartition(partition)
                 .setPosition(position)));
         var answers = consumer.apply(Duration.ZERO).listOffsets(request.build()).getOffsetsList();

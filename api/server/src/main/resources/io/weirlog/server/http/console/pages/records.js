@@ -52,7 +52,8 @@ const open = record => tr({key: id(record) + '+', class: 'opened'}, td({colSpan:
   ...record.headers.flatMap(one => [dt({class: 'header'}, one.key), dd(whole(one.value))]))));
 
 export class Records extends Component {
-  state = {from: 'newest', records: [], key: '', value: '', header: '', partitions: '', at: '', offset: ''};
+  state = {from: 'newest', records: [], key: '', value: '', header: '', partitions: '', at: '', offset: '',
+    isolation: 'read_committed'};
 
   componentDidMount() {
     this.find();
@@ -64,9 +65,9 @@ export class Records extends Component {
 
   /** As the fields are now: what is entered later is for the next search. */
   parameters(live) {
-    const {from, at, offset, key, value, header, partitions} = this.state;
+    const {from, at, offset, key, value, header, partitions, isolation} = this.state;
     const start = from === 'time' ? instant(at) : from === 'offset' ? offset : from;
-    return {from: live ? 'newest' : start, key, value, header, partitions, max_records: PAGE};
+    return {from: live ? 'newest' : start, key, value, header, partitions, isolation, max_records: PAGE};
   }
 
   /** Begins anew; live, it goes on until something else is wanted. */
@@ -177,7 +178,8 @@ export class Records extends Component {
   text = (name, title, more) => label(span(title), input({value: this.state[name], ...AS_TYPED, ...more,
     onInput: event => this.setState({[name]: event.target.value})}));
 
-  filters({from, live}) {
+  filters({from, live, isolation}) {
+    const isolations = {read_committed: 'committed only', read_uncommitted: 'also open and aborted'};
     const starts = {newest: 'the newest', earliest: 'the beginning', time: 'a time', offset: 'an offset'};
     return form({class: 'filters', onSubmit: this.submit},
       label(span('Show from'), select({value: from, onChange: event => this.setState({from: event.target.value})},
@@ -188,6 +190,8 @@ export class Records extends Component {
       this.text('key', 'Key contains', {'data-find': true}),
       this.text('value', 'Value contains'),
       this.text('header', 'Header contains', {placeholder: 'name: value'}),
+      label(span('Transactions'), select({value: isolation, onChange: event => this.setState({isolation: event.target.value})},
+        ...Object.entries(isolations).map(([value, title]) => option({value, selected: value === isolation}, title)))),
       button({class: 'main'}, 'Search'),
       button({type: 'button', 'aria-pressed': Boolean(live), onClick: () => live ? this.pause() : this.find(true)},
         live ? 'Stop following' : 'Follow live'),
