@@ -2,7 +2,7 @@ package io.weirlog.log;
 
 /// What a batch from outside may cost, and what it may look like.
 ///
-/// @param batchBytesMax the batch as it is stored; no single record may be larger either, packed or not
+/// @param batchBytesMax the batch as it is stored
 /// @param decompressedBytesMax all its records once unpacked
 /// @param keysRequired whether each record needs a key: without one, compaction would have to drop it
 /// @param imported whether the batch comes from another log: then its offsets may have gaps, it may have no record at

@@ -139,6 +139,7 @@ public final class BatchValidator {
     private static BatchVerdict validateRecords(RecordBatch batch, BatchLimits limits, TimestampBounds bounds) {
         try {
             var reader = RecordReader.open(batch, limits.decompressedBytesMax());
+            // As in Kafka, times before 1970 count as none for the header, and so for the time index and retention.
             var maxTimestamp = BatchFormat.NO_TIMESTAMP;
             var deltaMin = 0;
             for (var index = 0; reader.next(); index++) {
@@ -185,14 +186,6 @@ public final class BatchValidator {
 
     private static Optional<Invalid> wrongRecord(
             RecordReader record, int index, BatchLimits limits, TimestampBounds bounds) {
-        if (record.recordBytes() > limits.batchBytesMax()) {
-            return invalid(
-                    Reason.RECORD_TOO_LARGE,
-                    "record %d has %d bytes, max.message.bytes is %d",
-                    index,
-                    record.recordBytes(),
-                    limits.batchBytesMax());
-        }
         if (limits.keysRequired() && !record.hasKey()) {
             return invalid(
                     Reason.KEY_MISSING,
@@ -200,9 +193,6 @@ public final class BatchValidator {
                     index);
         }
         var timestamp = record.timestampMillis();
-        if (timestamp < BatchFormat.NO_TIMESTAMP) {
-            return invalid(Reason.WRONG_TIMESTAMP, "record %d has the timestamp %d", index, timestamp);
-        }
         if (!bounds.admit(timestamp)) {
             return invalid(
                     Reason.WRONG_TIMESTAMP,

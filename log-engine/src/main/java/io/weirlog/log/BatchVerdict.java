@@ -35,8 +35,6 @@ public sealed interface BatchVerdict {
         WRONG_LENGTH,
         /// The batch is larger than `max.message.bytes`.
         BATCH_TOO_LARGE,
-        /// A record is larger than `max.message.bytes`.
-        RECORD_TOO_LARGE,
         /// The batch unpacks to more than is allowed.
         DECOMPRESSED_TOO_LARGE,
         /// A batch format other than magic 2.

@@ -175,7 +175,7 @@ final class LogAppender {
                 throw new MalformedBatchException("the CRC of the batch at offset " + batch.baseOffset() + " is wrong");
             }
             var base = batch.baseOffset();
-            var continues = context.config().compacted() ? base >= expected : base == expected;
+            var continues = context.config().wasCompacted() ? base >= expected : base == expected;
             if (!continues || batch.lastOffsetDelta() < 0 || base > Long.MAX_VALUE - Integer.MAX_VALUE - 1L) {
                 throw new MalformedBatchException("a batch with offsets " + base + " to " + batch.lastOffset()
                         + " came where the log ends at " + expected);
@@ -339,17 +339,28 @@ final class LogAppender {
         return first.isPresent() && maxTimestampMillis - first.getAsLong() > segmentMillis(active.baseOffset());
     }
 
-    /// Records without times do not tell how long their segment has been written: there the clock closes it.
-    void rollIfTimeless(long nowMillis) throws IOException {
+    /// Closes the active segment by the clock, where no append would: its records have no times, or have waited for
+    /// compaction longer than `max.compaction.lag.ms`.
+    void rollIfOverdue(long nowMillis) throws IOException {
         var view = state.view();
-        var active = view.active();
-        if (view.activeBytes() == 0 || active.indexes().largestTimestampMillis() >= 0) {
-            return;
-        }
-        var created = context.storage().createdMillis(active.file());
-        if (created.isPresent() && nowMillis - created.getAsLong() > segmentMillis(active.baseOffset())) {
+        if (view.activeBytes() > 0 && isOverdue(view, nowMillis)) {
             roll();
         }
+    }
+
+    private boolean isOverdue(LogView view, long nowMillis) throws IOException {
+        var config = context.config();
+        var active = view.active();
+        var latest = active.indexes().largestTimestampMillis();
+        if (latest < 0) {
+            var created = context.storage().createdMillis(active.file());
+            return created.isPresent() && nowMillis - created.getAsLong() > segmentMillis(active.baseOffset());
+        }
+        var lagMillisMax = config.compaction().lagMillisMax();
+        return config.compacted()
+                && !config.importing()
+                && lagMillisMax < Long.MAX_VALUE
+                && nowMillis - firstTimestamp(view).orElse(latest) > lagMillisMax;
     }
 
     /// `segment.ms` less a part of `segment.jitter.ms` that differs from segment to segment and from partition to

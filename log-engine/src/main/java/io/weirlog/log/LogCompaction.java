@@ -112,7 +112,8 @@ public final class LogCompaction {
         }
     }
 
-    private static OptionalLong firstTimestamp(LogView view, int index) throws IOException {
+    /// For records without times, when their file was written.
+    private OptionalLong firstTimestamp(LogView view, int index) throws IOException {
         var segment = view.segment(index);
         if (!segment.retain()) {
             return OptionalLong.empty();
@@ -120,7 +121,7 @@ public final class LogCompaction {
         try (var headers = SegmentLookup.in(view, index).walk()) {
             return headers.next() && headers.header().maxTimestamp() >= 0
                     ? OptionalLong.of(headers.header().maxTimestamp())
-                    : OptionalLong.empty();
+                    : context.storage().lastModifiedMillis(segment.file());
         } finally {
             segment.release();
         }

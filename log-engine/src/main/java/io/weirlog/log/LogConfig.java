@@ -26,7 +26,8 @@ import java.util.OptionalLong;
 /// @param timestampAfterMaxMillis `message.timestamp.after.max.ms`: how far it may be in the future
 /// @param producerExpirationMillis `producer.id.expiration.ms`: how long a producer is remembered that appends nothing
 /// @param deleting whether `cleanup.policy` contains `delete`, so that retention applies
-/// @param compacted whether `cleanup.policy` contains `compact`, so that offsets may have gaps
+/// @param compacted whether `cleanup.policy` contains `compact`
+/// @param wasCompacted whether it does or ever did, so that offsets may have gaps
 /// @param compaction how it is compacted, if it is
 /// @param durability when an offset counts as kept
 /// @param timestampType `message.timestamp.type`
@@ -51,6 +52,7 @@ public record LogConfig(
         long producerExpirationMillis,
         boolean deleting,
         boolean compacted,
+        boolean wasCompacted,
         CompactionConfig compaction,
         Durability durability,
         TimestampType timestampType,
@@ -105,6 +107,7 @@ public record LogConfig(
         private long producerExpirationMillis = 24L * 60 * 60 * 1000;
         private boolean deleting = true;
         private boolean compacted;
+        private boolean wasCompacted;
         private CompactionConfig compaction = CompactionConfig.DEFAULTS;
         private Durability durability = TopicDefaults.DURABILITY;
         private TimestampType timestampType = TimestampType.CREATE_TIME;
@@ -202,6 +205,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder wasCompacted(boolean value) {
+            wasCompacted = value;
+            return this;
+        }
+
         public Builder compaction(CompactionConfig value) {
             compaction = value;
             return this;
@@ -242,6 +250,7 @@ public record LogConfig(
                     producerExpirationMillis,
                     deleting,
                     compacted,
+                    compacted || wasCompacted,
                     compaction,
                     durability,
                     timestampType,

@@ -95,6 +95,6 @@ final class LogContext {
 
     /// Whether the log is compacted, or was when its topic was kept in another way.
     boolean offsetsMayHaveGaps() {
-        return config.compacted() || storage.exists(file(LogFileNames.CLEANER_OFFSET));
+        return config.wasCompacted() || storage.exists(file(LogFileNames.CLEANER_OFFSET));
     }
 }

@@ -41,7 +41,7 @@ final class LogProducers {
     void requireAccepted(RecordBatch batch) {
         var verdict = table.check(batch);
         Invariant.check(
-                verdict instanceof Accepted,
+                verdict instanceof Accepted || verdict instanceof ProducerVerdict.UnknownProducer,
                 "P1: a batch of producer %s was to be appended that is %s",
                 batch.producerId(),
                 verdict);

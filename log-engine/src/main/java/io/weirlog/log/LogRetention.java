@@ -27,7 +27,6 @@ final class LogRetention {
     private final LogSyncer syncer;
     private final LogAppender appender;
     private final LogProducers producers;
-    private final RetentionClock clock = new RetentionClock();
     /// The damaged segments that were logged.
     private final Set<Long> reportedBaseOffsets = new HashSet<>();
 
@@ -40,17 +39,16 @@ final class LogRetention {
     }
 
     /// See [PartitionLog#applyRetention].
-    RetentionOutcome apply(long nowMillis, Offset highWatermark) throws IOException {
+    RetentionOutcome apply(long nowMillis, long trustedNow, Offset highWatermark) throws IOException {
         state.checkWritable();
         try {
-            appender.rollIfTimeless(nowMillis);
+            appender.rollIfOverdue(nowMillis);
             var view = state.view();
             repairIndexes(view);
             var segments = new ArrayList<RetentionPolicy.SegmentExtent>();
             for (var i = 0; i < view.segmentCount(); i++) {
                 segments.add(new RetentionPolicy.SegmentExtent(view.endOffset(i), view.endPosition(i)));
             }
-            var trustedNow = clock.trustedNow(nowMillis, newestTimestamp(view, nowMillis));
             var expired = new RetentionPolicy(context.config())
                     .expiredSegments(
                             segments,
@@ -120,18 +118,6 @@ final class LogRetention {
                 throw state.failed(e);
             }
         }
-    }
-
-    /// From the segments that are open anyway.
-    private long newestTimestamp(LogView view, long nowMillis) throws IOException {
-        var newest = ageStart(view, view.segmentCount() - 1);
-        if (newest.isEmpty() && view.segmentCount() > 1) {
-            newest = ageStart(view, view.segmentCount() - 2);
-        }
-        if (newest.isEmpty()) {
-            newest = writtenMillis(view.active());
-        }
-        return newest.orElse(0) > nowMillis ? 0 : newest.orElse(0);
     }
 
     /// See [PartitionLog#deleteRecordsBefore].

@@ -97,7 +97,7 @@ final class NewLog {
             SmallFiles.writeUnsynced(storage, context.file(LogFileNames.EPOCHS), EpochFile.content(epochs));
             files.add(LogFileNames.EPOCHS);
         }
-        if (context.config().compacted()) {
+        if (context.config().wasCompacted()) {
             // Without it the log would look like one of a program that did not note this.
             SmallFiles.writeUnsynced(storage, context.file(LogFileNames.DROPPED_DELETES), DroppedDeletes.content(0));
             files.add(LogFileNames.DROPPED_DELETES);

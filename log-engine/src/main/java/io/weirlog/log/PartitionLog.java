@@ -184,13 +184,19 @@ public final class PartitionLog implements AutoCloseable {
     }
 
     /// Deletes the oldest segments as far as `retention.ms` and `retention.bytes` say, the active one only if
-    /// everything in it is too old. To be called every few minutes: between two calls the clock is believed to
-    /// have advanced by at most an hour, so that a clock that jumps ahead does not empty the log.
+    /// everything in it is too old. Also closes an active segment that is overdue. To be called every few minutes.
     ///
+    /// @param trustedMillis the time by which records expire; see [RetentionClock]
     /// @param highWatermark what is not wholly before it, or not before the first open transaction, stays (T1)
     /// @throws LogPoisonedException if a write failed; after any other exception the log is as it was
+    public RetentionOutcome applyRetention(long nowMillis, long trustedMillis, Offset highWatermark)
+            throws IOException {
+        return retention.apply(nowMillis, Math.min(nowMillis, trustedMillis), highWatermark);
+    }
+
+    /// The same with a clock that is trusted.
     public RetentionOutcome applyRetention(long nowMillis, Offset highWatermark) throws IOException {
-        return retention.apply(nowMillis, highWatermark);
+        return applyRetention(nowMillis, nowMillis, highWatermark);
     }
 
     /// Takes off every batch with a record at or after the offset, with the epochs that begin there, also those

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// | Producer | Batch | Verdict |
 /// |---|---|---|
 /// | unknown, or forgotten | with sequence 0 | accepted |
-/// | unknown, or forgotten | any other | unknown producer |
+/// | unknown, or forgotten | any other | unknown producer; the leader may append it all the same |
 /// | known | of an older epoch | fenced |
 /// | known | of a newer epoch | accepted with sequence 0, else out of order |
 /// | known | one of the last five again | duplicate, with the first one's offset |

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.TimestampType;
 
 /// How far the times that producers give may be from the time of the append (KIP-937).
@@ -20,7 +21,11 @@ public record TimestampBounds(long nowMillis, long beforeMaxMillis, long afterMa
 
     /// Whether a record may have this time; none at all, which the format writes as −1, is within every bound.
     public boolean admit(long timestampMillis) {
-        return timestampMillis < 0
-                || (nowMillis - timestampMillis <= beforeMaxMillis && timestampMillis - nowMillis <= afterMaxMillis);
+        if (timestampMillis > nowMillis) {
+            return timestampMillis - nowMillis <= afterMaxMillis;
+        }
+        return timestampMillis == BatchFormat.NO_TIMESTAMP
+                || beforeMaxMillis == Long.MAX_VALUE
+                || timestampMillis >= nowMillis - beforeMaxMillis;
     }
 }

@@ -104,10 +104,10 @@ class BatchValidatorTest {
     @Test
     void tooLarge() {
         assertRefused(Reason.BATCH_TOO_LARGE, TestLogs.batch(11, 1000));
-        // Packed it is small, but it holds a record that the topic would not take.
+        // Packed it is small, but it holds a record above the limit.
         var builder = new RecordBatchBuilder(Compression.ZSTD, 0);
         builder.append(TestLogs.NOW, null, new byte[10_001], List.of());
-        assertRefused(Reason.RECORD_TOO_LARGE, builder.build());
+        assertEquals(new Valid(1, TestLogs.NOW), BatchValidator.validate(builder.build(), LIMITS));
     }
 
     @ParameterizedTest
@@ -175,10 +175,6 @@ class BatchValidatorTest {
                     new Valid(3, latest),
                     BatchValidator.validate(changed(b -> b.putLong(BatchFormat.MAX_TIMESTAMP_AT, stated)), LIMITS));
         }
-        assertRefused(Reason.WRONG_TIMESTAMP, changed(b -> {
-            b.putLong(BatchFormat.BASE_TIMESTAMP_AT, -5);
-            b.putLong(BatchFormat.MAX_TIMESTAMP_AT, -3);
-        }));
         assertRefused(Reason.WRONG_PRODUCER, changed(b -> b.putLong(BatchFormat.PRODUCER_ID_AT, 5)));
         assertRefused(Reason.WRONG_PRODUCER, changed(b -> b.putLong(BatchFormat.PRODUCER_ID_AT, -2)));
         var builder = new RecordBatchBuilder(Compression.NONE, 0);
@@ -232,5 +228,17 @@ class BatchValidatorTest {
                 verdict.records().stream().map(BatchVerdict.WrongRecord::index).toList());
         assertEquals(verdict.message(), verdict.records().getFirst().message());
         assertInstanceOf(BatchVerdict.Valid.class, BatchValidator.validate(batch, LIMITS));
+    }
+
+    @Test
+    void timesBefore1970CountAsNoneInTheHeader() {
+        var ancient = changed(b -> b.putLong(BatchFormat.BASE_TIMESTAMP_AT, -86_400_000));
+
+        for (var limits : List.of(LIMITS, LogConfig.defaults().importLimits())) {
+            assertEquals(new Valid(3, BatchFormat.NO_TIMESTAMP), BatchValidator.validate(ancient, limits));
+        }
+        var bounded = LogConfig.builder().timestampBeforeMaxMillis(1000).build();
+        assertBounded(false, bounded, Long.MIN_VALUE, TestLogs.NOW);
+        assertBounded(true, LogConfig.defaults(), Long.MIN_VALUE, TestLogs.NOW);
     }
 }

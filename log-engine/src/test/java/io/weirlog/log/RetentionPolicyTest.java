@@ -89,13 +89,19 @@ class RetentionPolicyTest {
     @Test
     void aClockThatJumpsIsBelievedAnHourAtATime() {
         var hour = RetentionClock.STEP_MILLIS_MAX;
-        var clock = new RetentionClock();
-        assertEquals(NOW, clock.trustedNow(NOW, NOW - 5));
-        assertEquals(NOW + 300_000, clock.trustedNow(NOW + 300_000, NOW - 5));
-        assertEquals(NOW + 300_000 + hour, clock.trustedNow(NOW + 240 * hour, NOW - 5));
-        assertEquals(NOW + 300_000 + 2 * hour, clock.trustedNow(NOW + 240 * hour, NOW - 5));
-        assertEquals(NOW, clock.trustedNow(NOW, NOW - 5));
-        // A wrong clock right from the start.
-        assertEquals(NOW + hour, new RetentionClock().trustedNow(NOW + 240 * hour, NOW));
+        var clock = new RetentionClock(OptionalLong.empty(), 0);
+        assertEquals(NOW, clock.trustedNow(NOW, 0));
+        assertEquals(NOW + 5 * hour, clock.trustedNow(NOW + 5 * hour, 5 * hour), "a late look is no jump");
+        assertEquals(NOW + 6 * hour, clock.trustedNow(NOW + 240 * hour, 5 * hour));
+        assertEquals(NOW + 7 * hour, clock.trustedNow(NOW + 240 * hour, 5 * hour));
+        assertEquals(0, clock.trustedNow(0, 5 * hour));
+        assertEquals(NOW + 5 * hour, clock.trustedNow(NOW + 5 * hour, 5 * hour), "it was set right again");
+    }
+
+    @Test
+    void aJumpThatLastsIsBelieved() {
+        var clock = new RetentionClock(OptionalLong.of(0), 0);
+        assertEquals(RetentionClock.STEP_MILLIS_MAX, clock.trustedNow(NOW, 0));
+        assertEquals(NOW, clock.trustedNow(NOW, RetentionClock.DISTRUST_MILLIS_MAX));
     }
 }

@@ -12,8 +12,8 @@ import org.pcollections.TreePVector;
 /// A topic with all its partitions.
 ///
 /// @param partitions each at the index of its number
-/// @param configs what was set explicitly, by key, in the order of the keys; the rest has the defaults of
-///     [io.weirlog.metadata.core.TopicConfigs]
+/// @param configs what was set explicitly, by key, in the order of the keys; also the values inherited from a node's
+///     defaults. Read them with [io.weirlog.metadata.core.TopicConfigs#effective]
 public record TopicImage(String name, TopicId id, List<PartitionImage> partitions, Map<String, String> configs) {
     public TopicImage {
         // Persistent collections, so that a change of one partition of ten thousand copies a path and not a list.

@@ -97,6 +97,10 @@ public final class RecordBatchBuilder {
         return recordCount == 0;
     }
 
+    public Compression compression() {
+        return compression;
+    }
+
     /// The size of the batch so far before compression. Incompressible records may come out slightly larger.
     public int estimatedBytes() {
         return size;

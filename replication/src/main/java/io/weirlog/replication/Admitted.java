@@ -75,7 +75,7 @@ record Admitted(boolean importing, List<AppendCommand> accepted, List<Repeated> 
         var end = admission.endOffset();
         var expected = command.expectedBaseOffset();
         var isUnexpected = expected.isPresent() && !expected.get().equals(end);
-        switch (admission.look(command.batch().buffer())) {
+        switch (command.verdict(admission)) {
             case ProducerVerdict.Accepted() when obstacle.isPresent() -> command.refuse(obstacle.get());
             case ProducerVerdict.Accepted()
             when isUnexpected -> command.refuse(new AppendRefusal.UnexpectedOffset(expected.get(), end));

@@ -3,6 +3,8 @@ package io.weirlog.replication;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.ProducerAdmission;
+import io.weirlog.log.ProducerVerdict;
 import io.weirlog.wire.ReceivedPayload;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /// @param completion told the result exactly once, on the owner's thread: it must not block; an [AppendProgress]
 ///     is told more
 /// @param transaction empty if the batch is in none
+/// @param startsAnywhere whether a producer that the partition does not know may begin at any sequence, as in Kafka
 public record AppendCommand(
         ReceivedPayload batch,
         int offsetCount,
@@ -29,12 +32,37 @@ public record AppendCommand(
         boolean imported,
         long deadlineNanos,
         Consumer<AppendResult> completion,
-        Optional<InTransaction> transaction) {
+        Optional<InTransaction> transaction,
+        boolean startsAnywhere) {
     private static final Logger LOG = LoggerFactory.getLogger(AppendCommand.class);
 
     public AppendCommand {
         Invariant.check(offsetCount > 0, "an append of %s offsets", offsetCount);
         Invariant.check(!imported || expectedBaseOffset.isPresent(), "an import to no offset");
+    }
+
+    /// One whose producer must be known, or begin at sequence 0.
+    public AppendCommand(
+            ReceivedPayload batch,
+            int offsetCount,
+            Acks acks,
+            Optional<Offset> expectedBaseOffset,
+            Optional<LeaderEpoch> epoch,
+            boolean imported,
+            long deadlineNanos,
+            Consumer<AppendResult> completion,
+            Optional<InTransaction> transaction) {
+        this(
+                batch,
+                offsetCount,
+                acks,
+                expectedBaseOffset,
+                epoch,
+                imported,
+                deadlineNanos,
+                completion,
+                transaction,
+                false);
     }
 
     /// One that is in no transaction.
@@ -81,7 +109,16 @@ public record AppendCommand(
                 imported,
                 deadlineNanos,
                 completion,
-                Optional.empty());
+                Optional.empty(),
+                startsAnywhere);
+    }
+
+    /// The verdict on this batch, as the next one of `admission`.
+    ProducerVerdict verdict(ProducerAdmission admission) {
+        var verdict = admission.look(batch.buffer());
+        return startsAnywhere && verdict instanceof ProducerVerdict.UnknownProducer
+                ? new ProducerVerdict.Accepted()
+                : verdict;
     }
 
     /// Gives the batch's memory back and answers that nothing was appended.

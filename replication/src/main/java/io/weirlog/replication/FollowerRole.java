@@ -137,7 +137,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     @Override
     public void changed(PartitionAssignment changed) {
         step(new FollowerEvent.Assigned(
-                changed.isComplete(services.self()), changed.logConfig().compacted()));
+                changed.isComplete(services.self()), changed.logConfig().wasCompacted()));
     }
 
     @Override
@@ -202,7 +202,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
                         follower.highWatermark());
             case FollowerEffect.NoteDroppedDeletes(var end) -> {
                 // A leader of version 0.1.0 does not say what it lacks, not even of a log that is not compacted.
-                if (log.config().compacted()) {
+                if (log.config().wasCompacted()) {
                     log.compaction().deletes().noteUpTo(end);
                 }
             }

@@ -185,7 +185,9 @@ final class LeaderRole implements PartitionRole {
     /// followers are about to hear of it.
     DeletionResult deleteRecords(Optional<Offset> before) throws IOException {
         // A copy begins where its original does, whatever is to become of it later.
-        if (!log.config().deleting() && !log.config().importing()) {
+        if (log.config().compacted()
+                && !log.config().deleting()
+                && !log.config().importing()) {
             return new DeletionResult.OnlyCompacted();
         }
         return switch (leader.judgeDeletion(before)) {

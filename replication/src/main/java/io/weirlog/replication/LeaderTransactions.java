@@ -136,7 +136,7 @@ final class LeaderTransactions {
     private static boolean begins(AppendCommand command, ProducerAdmission admission) {
         var batch = command.batch().buffer();
         return !admission.isInOpenTransaction(batch)
-                && switch (admission.look(batch)) {
+                && switch (command.verdict(admission)) {
                     case ProducerVerdict.Accepted _, ProducerVerdict.OutsideTransaction _ -> true;
                     case ProducerVerdict.Duplicate _,
                             ProducerVerdict.OldDuplicate _,

@@ -41,7 +41,9 @@ final class LogUpkeep {
     }
 
     /// Deletes what is older or more than the topic keeps.
-    void applyRetention() {
+    ///
+    /// @param trustedMillis see [ReplicationClock#retentionMillis]
+    void applyRetention(long trustedMillis) {
         var current = log.current();
         if (current.isEmpty() || roles.isPromoting()) {
             return;
@@ -52,7 +54,7 @@ final class LogUpkeep {
         }
         try {
             openLog.forgetIdleProducers(clock.wallMillis());
-            var outcome = openLog.applyRetention(clock.wallMillis(), published.highWatermark());
+            var outcome = openLog.applyRetention(clock.wallMillis(), trustedMillis, published.highWatermark());
             if (outcome.segments() > 0) {
                 LOG.info(
                         "{}: retention deleted {} segments of {} bytes; the log begins at {} now",

@@ -228,7 +228,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         try {
             directories.opened(log.directory());
             var watermark = watermarks.opened(host.assignment().id(), log);
-            if (log.config().compacted() && !log.compaction().deletes().isNoted()) {
+            if (log.config().wasCompacted() && !log.compaction().deletes().isNoted()) {
                 // An older program may have dropped any that were committed. What is noted must outlast what it is
                 // about.
                 log.sync();

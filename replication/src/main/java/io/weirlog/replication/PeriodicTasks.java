@@ -51,9 +51,7 @@ final class PeriodicTasks {
 
     /// @param reportRecovery logs the progress of recovery, on the janitor's thread
     void start(PartitionsConfig config, Execution execution, Runnable reportRecovery) {
-        janitor.every(
-                config.retentionInterval().toMillis(),
-                () -> hosted.tellAll(host -> host.upkeep().applyRetention()));
+        janitor.every(config.retentionInterval().toMillis(), this::applyRetention);
         for (var folder : directories.online()) {
             // Each by itself: others must not wait for a disk that gives no answer.
             var timer = execution.timer();
@@ -68,6 +66,11 @@ final class PeriodicTasks {
             ticks.every(ALLOWANCE_MILLIS, () -> followers.allow(throttle));
         });
         ticks.every(LINK_TICK_MILLIS, () -> services.links().tick(services.nowMillis()));
+    }
+
+    private void applyRetention() {
+        var trustedMillis = services.clock().retentionMillis();
+        hosted.tellAll(host -> host.upkeep().applyRetention(trustedMillis));
     }
 
     /// Writes the checkpoints of all working data directories on the caller's thread, even after [#stop].

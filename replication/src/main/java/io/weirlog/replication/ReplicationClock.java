@@ -19,4 +19,10 @@ public interface ReplicationClock {
 
     /// Milliseconds since the epoch, for records' timestamps; it may jump.
     long wallMillis();
+
+    /// The time by which records expire: [#wallMillis], or less while a jump of it is distrusted. One thread calls it,
+    /// once for each pass of retention. It may block.
+    default long retentionMillis() {
+        return wallMillis();
+    }
 }

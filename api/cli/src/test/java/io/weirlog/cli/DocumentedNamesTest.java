@@ -3,6 +3,7 @@ package io.weirlog.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.config.ConfigKeys;
 import java.io.IOException;
@@ -26,6 +27,9 @@ class DocumentedNamesTest {
 
     /// Keys end so, and next to nothing else does.
     private static final Set<String> ENDS_OF_KEYS = Set.of("ms", "bytes", "enable");
+
+    /// The Kafka port describes a broker under these names too.
+    private static final Set<String> KAFKA_BROKER_CONFIGS = Set.of("message.max.bytes", "socket.request.max.bytes");
 
     private static final Pattern DOTTED =
             Pattern.compile("(?<![\\w./:*$\\\\-])([a-z][a-z0-9]*(?:\\.[a-z0-9]+)+)(?![\\w/(@:*-]|\\.[\\w*])");
@@ -63,6 +67,8 @@ class DocumentedNamesTest {
     @Test
     void keys() throws IOException {
         var known = new TreeSet<>(TopicConfigs.keys().keySet());
+        known.addAll(LenientConfigs.withoutEffect().keySet());
+        known.addAll(KAFKA_BROKER_CONFIGS);
         ConfigKeys.ALL.forEach(key -> known.add(key.name()));
         var texts = new ArrayList<>(pages());
         texts.addAll(files("proto/src/main/proto", ".proto"));

@@ -8,6 +8,8 @@ import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AccessServiceGrpc.AccessServiceBlockingStub;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc.AdminServiceBlockingStub;
+import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.v1.QuorumServiceGrpc.QuorumServiceBlockingStub;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -64,6 +66,15 @@ final class AdminCalls {
     <A> A askAccess(Function<AccessServiceBlockingStub, A> call) {
         try {
             return call.apply(AccessServiceGrpc.newBlockingStub(services).withDeadline(deadline));
+        } catch (StatusRuntimeException e) {
+            throw KafkaErrors.of(e);
+        }
+    }
+
+    /// The same for the metadata quorum.
+    <A> A askQuorum(Function<QuorumServiceBlockingStub, A> call) {
+        try {
+            return call.apply(QuorumServiceGrpc.newBlockingStub(services).withDeadline(deadline));
         } catch (StatusRuntimeException e) {
             throw KafkaErrors.of(e);
         }

@@ -11,9 +11,11 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -28,13 +30,17 @@ final class Administration {
         var creations = new TopicCreations(entries, topics, broker.config().newTopics());
         var changes = new TopicChanges(entries, topics);
         var records = new RecordDeletions(entries);
-        var descriptions = new ConfigDescriptions(topics, broker.config().settings());
+        var descriptions = new ConfigDescriptions(topics, broker.config());
         var configs = new ConfigChanges(entries, topics);
         var elections = new LeaderElections(entries, topics);
         var moves = new PartitionMoves(entries, topics);
         var directories = new LogDirectories(topics, entries.partitions());
         var pages = new TopicPages(topics, cluster);
+        var quorum = new QuorumDescriptions(entries, topics, broker.means().clock());
         return List.of(
+                ServedApi.of(ApiKeys.DESCRIBE_QUORUM, 0, 2, DescribeQuorumRequestData.class, quorum::describe),
+                ServedApi.of(
+                        ApiKeys.LIST_CONFIG_RESOURCES, 0, 1, ListConfigResourcesRequestData.class, descriptions::list),
                 ServedApi.of(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequestData.class, creations::create),
                 ServedApi.of(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequestData.class, changes::delete),
                 ServedApi.of(ApiKeys.DELETE_RECORDS, 0, 2, DeleteRecordsRequestData.class, records::delete),

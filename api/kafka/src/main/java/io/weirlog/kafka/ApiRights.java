@@ -46,6 +46,7 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -58,6 +59,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
@@ -233,6 +235,8 @@ final class ApiRights {
     private static List<ApiRight<?>> cluster() {
         return List.of(
                 cluster(ApiKeys.DESCRIBE_LOG_DIRS, DescribeLogDirsRequestData.class, DESCRIBE),
+                cluster(ApiKeys.DESCRIBE_QUORUM, DescribeQuorumRequestData.class, DESCRIBE),
+                cluster(ApiKeys.LIST_CONFIG_RESOURCES, ListConfigResourcesRequestData.class, DESCRIBE_CONFIGS),
                 cluster(ApiKeys.ELECT_LEADERS, ElectLeadersRequestData.class, ALTER),
                 cluster(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, AlterPartitionReassignmentsRequestData.class, ALTER),
                 cluster(ApiKeys.LIST_PARTITION_REASSIGNMENTS, ListPartitionReassignmentsRequestData.class, DESCRIBE),

@@ -1,7 +1,6 @@
 package io.weirlog.kafka;
 
 import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.ConfigType;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.request.TopicLookup;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -24,10 +24,17 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the configs of topics. Those of a broker are read when it starts, and stay.
 final class ConfigChanges {
+    /// `kafka-reassign-partitions --throttle` sets these. They have no effect: each broker limits moves by itself.
+    private static final Set<String> BROKER_THROTTLES = Set.of(
+            "leader.replication.throttled.rate",
+            "follower.replication.throttled.rate",
+            "replica.alter.log.dirs.io.max.bytes.per.second");
+
     private final ServedBroker.Entries entries;
     private final TopicLookup topics;
 
@@ -102,8 +109,7 @@ final class ConfigChanges {
         if (isTopic(resource.resourceType())) {
             explicit(resource.resourceName()).keySet().stream()
                     .filter(name -> resource.configs().find(name) == null)
-                    // It cannot be changed, and Kafka's clients do not know it.
-                    .filter(name -> !name.equals(TopicConfigs.DURABILITY))
+                    .filter(name -> KafkaTopicConfigs.find(name).isPresent() && !KafkaTopicConfigs.isOwn(name))
                     .forEach(name -> changes.add(change(name, OpType.DELETE)));
         }
         return changes;
@@ -113,7 +119,7 @@ final class ConfigChanges {
         return new AlterableConfig().setName(name).setConfigOperation(operation.id());
     }
 
-    /// The configs that were set for a topic. Empty if the topic does not exist: the service reports that. An earlier
+    /// The stored configs of a topic. Empty if the topic does not exist: the service reports that. An earlier
     /// change, made through another broker, may not have come here yet: it would be undone.
     private Map<String, String> explicit(String topic) {
         topics.newest().join();
@@ -121,11 +127,10 @@ final class ConfigChanges {
     }
 
     /// Resets are accepted, since nothing is ever set: `kafka-reassign-partitions` removes throttles without looking
-    /// for
-    /// them.
+    /// for them.
     private static void checkNothingIsSet(Collection<AlterableConfig> changes) {
         for (var change : changes) {
-            if (change.configOperation() != OpType.DELETE.id()) {
+            if (change.configOperation() != OpType.DELETE.id() && !BROKER_THROTTLES.contains(change.name())) {
                 throw Errors.INVALID_REQUEST.exception(change.name()
                         + ": only the configs of topics can be changed here; a broker reads its own when it starts");
             }
@@ -147,10 +152,13 @@ final class ConfigChanges {
         if (values.size() + deleted.size() < changes.size()) {
             throw Errors.INVALID_REQUEST.exception("the request changes a config more than once");
         }
-        deleted.removeIf(KafkaTopicConfigs::isFixed);
+        // MirrorMaker deletes all configs that have their default at its source, also those of other versions.
+        var featureLevel = topics.image().featureLevel();
+        deleted.removeIf(name -> !KafkaTopicConfigs.isStored(name, featureLevel));
         var request = AlterTopicRequest.newBuilder()
                 .setName(topic)
-                .putAllSetConfigs(KafkaTopicConfigs.toSet(values))
+                .putAllSetConfigs(KafkaTopicConfigs.toSet(values, featureLevel))
+                .setLenientConfigs(true)
                 .addAllDeleteConfigs(deleted)
                 .setValidateOnly(validateOnly)
                 .build();
@@ -161,12 +169,14 @@ final class ConfigChanges {
     private String list(String topic, AlterableConfig change) {
         var name = change.name();
         var key = KafkaTopicConfigs.find(name)
-                .filter(known -> known.type() instanceof ConfigType.SomeOf)
+                .filter(known -> KafkaTopicConfigs.type(known) == ConfigType.LIST)
                 .orElseThrow(() -> Errors.INVALID_CONFIG.exception(name + ": not a list, so it can only be set"));
         if (change.value() == null) {
             throw Errors.INVALID_CONFIG.exception(name + ": the value is missing");
         }
-        var items = new LinkedHashSet<>(items(explicit(topic).getOrDefault(name, key.defaultValue())));
+        var stored = explicit(topic);
+        var inherited = stored.getOrDefault(TopicConfigs.inherited(name), key.defaultValue());
+        var items = new LinkedHashSet<>(items(stored.getOrDefault(name, inherited)));
         if (change.configOperation() == OpType.APPEND.id()) {
             items.addAll(items(change.value()));
         } else {

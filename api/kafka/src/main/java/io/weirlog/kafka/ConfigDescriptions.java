@@ -1,16 +1,14 @@
 package io.weirlog.kafka;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.ConfigOrigin;
-import io.weirlog.server.config.ConfigResult;
+import io.weirlog.metadata.BrokerImage;
+import io.weirlog.metadata.TopicImage;
+import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.TopicLookup;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -18,24 +16,62 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /// Describes the configs of topics and of this broker.
 final class ConfigDescriptions {
-    private static final Map<String, String> DOCS =
-            ConfigKeys.ALL.stream().collect(Collectors.toUnmodifiableMap(ConfigKey::name, ConfigKey::doc));
+    private static final List<ConfigResource.Type> LISTED_TYPES = List.of(
+            ConfigResource.Type.TOPIC,
+            ConfigResource.Type.BROKER,
+            ConfigResource.Type.BROKER_LOGGER,
+            ConfigResource.Type.CLIENT_METRICS,
+            ConfigResource.Type.GROUP);
 
     private final TopicLookup topics;
-    private final List<ConfigResult.Setting> settings;
+    private final NodeConfig config;
 
-    /// @param settings this broker's own
-    ConfigDescriptions(TopicLookup topics, List<ConfigResult.Setting> settings) {
+    /// @param config this broker's own
+    ConfigDescriptions(TopicLookup topics, NodeConfig config) {
         this.topics = topics;
-        this.settings = settings;
+        this.config = config;
+    }
+
+    /// Lists what has configs. Version 0 asks only for subscriptions to client metrics, and there are none.
+    CompletableFuture<Reply> list(ListConfigResourcesRequestData request, RequestContext context) {
+        var answer = new ListConfigResourcesResponseData();
+        if (context.version() > 0) {
+            var types = request.resourceTypes().isEmpty()
+                    ? LISTED_TYPES
+                    : request.resourceTypes().stream()
+                            .map(ConfigResource.Type::forId)
+                            .distinct()
+                            .toList();
+            for (var type : types) {
+                names(type)
+                        .forEach(name -> answer.configResources()
+                                .add(new ListConfigResourcesResponseData.ConfigResource()
+                                        .setResourceType(type.id())
+                                        .setResourceName(name)));
+            }
+        }
+        return Reply.now(answer);
+    }
+
+    private Stream<String> names(ConfigResource.Type type) {
+        return switch (type) {
+            case TOPIC -> topics.image().topics().stream().map(TopicImage::name);
+            case BROKER, BROKER_LOGGER ->
+                liveBrokers().map(broker -> broker.id().toString());
+            case GROUP, CLIENT_METRICS -> Stream.empty();
+            case UNKNOWN -> throw Errors.UNSUPPORTED_VERSION.exception("the type of resource is unknown");
+        };
+    }
+
+    private Stream<BrokerImage> liveBrokers() {
+        return topics.image().brokers().stream().filter(broker -> !broker.fenced());
     }
 
     CompletableFuture<Reply> describe(DescribeConfigsRequestData request, RequestContext context) {
@@ -90,7 +126,7 @@ final class ConfigDescriptions {
 
     private List<DescribeConfigsResourceResult> ofBroker(String name) {
         checkIsThis(name);
-        return settings.stream().map(ConfigDescriptions::describe).toList();
+        return KafkaBrokerConfigs.describe(config, (int) liveBrokers().count());
     }
 
     /// Each broker describes itself only.
@@ -99,22 +135,5 @@ final class ConfigDescriptions {
             throw Errors.INVALID_REQUEST.exception(
                     "this is broker " + topics.self() + ": ask broker \"" + broker + "\" for its own configs");
         }
-    }
-
-    private static DescribeConfigsResourceResult describe(ConfigResult.Setting setting) {
-        var source = setting.origin() instanceof ConfigOrigin.Default
-                ? ConfigSource.DEFAULT_CONFIG
-                : ConfigSource.STATIC_BROKER_CONFIG;
-        return new DescribeConfigsResourceResult()
-                .setName(setting.key())
-                .setValue(setting.value())
-                .setConfigSource(source.id())
-                .setReadOnly(true)
-                .setConfigType(ConfigType.STRING.id())
-                .setDocumentation(DOCS.get(setting.key()))
-                .setSynonyms(List.of(new DescribeConfigsSynonym()
-                        .setName(setting.key())
-                        .setValue(setting.value())
-                        .setSource(source.id())));
     }
 }

@@ -8,13 +8,12 @@ import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /// Answers Fetch requests. There are no sessions (KIP-227): clients name all their partitions each time, once they are
 /// told of session 0.
 final class FetchRequests {
-    private static final int NO_SESSION = 0;
-
     private final PartitionFetcher.Sources sources;
     private final PendingFetch.Means means;
     private final Throttle throttle;
@@ -37,7 +36,8 @@ final class FetchRequests {
         if (FetchRequest.replicaId(request) != FetchRequest.CONSUMER_REPLICA_ID) {
             throw Errors.INVALID_REQUEST.exception("replicas of this cluster do not follow over this port");
         }
-        if (request.sessionId() != NO_SESSION) {
+        // The epoch alone says whether a fetch is a full one. Clients send any id with it.
+        if (!new FetchMetadata(request.sessionId(), request.sessionEpoch()).isFull()) {
             throw Errors.FETCH_SESSION_ID_NOT_FOUND.exception();
         }
         var fetcher = new PartitionFetcher(sources, request, context.version());

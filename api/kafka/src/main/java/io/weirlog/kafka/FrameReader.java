@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts what comes over one connection into requests. Used by the connection's thread.
@@ -37,7 +38,7 @@ final class FrameReader {
     private static final Next INCOMPLETE = new Next.Incomplete();
     private static final Next NO_ROOM = new Next.NoRoom();
 
-    private final int frameBytesMax;
+    private final RequestSizes sizes;
     private final RequestMemory memory;
     private final Optional<ClientIdentity> client;
     private final ByteBufAllocator buffers;
@@ -78,8 +79,8 @@ final class FrameReader {
 
     /// @param memory what requests may hold
     /// @param client for whom it is taken
-    FrameReader(int frameBytesMax, RequestMemory memory, Optional<ClientIdentity> client, ByteBufAllocator buffers) {
-        this.frameBytesMax = frameBytesMax;
+    FrameReader(RequestSizes sizes, RequestMemory memory, Optional<ClientIdentity> client, ByteBufAllocator buffers) {
+        this.sizes = sizes;
         this.memory = memory;
         this.client = client;
         this.buffers = buffers;
@@ -130,6 +131,14 @@ final class FrameReader {
             }
         }
         if (gathering == null) {
+            if (frameBytes > sizes.bytesMax()) {
+                if (arrivedBytes < Short.BYTES) {
+                    return INCOMPLETE;
+                }
+                if (peekApiKey() != ApiKeys.PRODUCE.id) {
+                    return new Next.Nonsense(Strangers.describe(frameBytes, sizes.bytesMax()));
+                }
+            }
             if (!takeRoom()) {
                 return NO_ROOM;
             }
@@ -160,8 +169,8 @@ final class FrameReader {
 
     private Optional<String> lengthProblem() {
         var bytesMin = expected == Expected.BARE_MESSAGE ? 1 : FRAME_BYTES_MIN;
-        if (frameBytes < bytesMin || frameBytes > frameBytesMax) {
-            return Optional.of(Strangers.describe(frameBytes, frameBytesMax));
+        if (frameBytes < bytesMin || frameBytes > sizes.produceBytesMax()) {
+            return Optional.of(Strangers.describe(frameBytes, sizes.bytesMax()));
         }
         return expected != Expected.REQUEST && frameBytes > LOGIN_BYTES_MAX
                 ? Optional.of("it announces a request of " + frameBytes + " bytes before it has logged in")
@@ -177,6 +186,18 @@ final class FrameReader {
         }
         arrivedBytes -= LENGTH_BYTES;
         return length;
+    }
+
+    /// The network may have cut the two bytes apart.
+    private int peekApiKey() {
+        var key = 0;
+        var missing = Short.BYTES;
+        for (var bytes : arrived) {
+            for (var at = bytes.readerIndex(); at < bytes.writerIndex() && missing > 0; at++, missing--) {
+                key = key << 8 | bytes.getUnsignedByte(at);
+            }
+        }
+        return key;
     }
 
     private void dropIfRead(ByteBuf first) {

@@ -125,7 +125,7 @@ final class KafkaErrors {
     private static Errors of(BatchVerdict.Reason reason) {
         return switch (reason) {
             case WRONG_CRC, WRONG_LENGTH -> Errors.CORRUPT_MESSAGE;
-            case BATCH_TOO_LARGE, RECORD_TOO_LARGE, DECOMPRESSED_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;
+            case BATCH_TOO_LARGE, DECOMPRESSED_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;
             case UNSUPPORTED_MAGIC -> Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
             case UNKNOWN_COMPRESSION -> Errors.UNSUPPORTED_COMPRESSION_TYPE;
             case WRONG_TIMESTAMP -> Errors.INVALID_TIMESTAMP;

@@ -78,7 +78,7 @@ final class KafkaListener implements ClientListener {
             ClientConnections connections,
             RequestMemory memory,
             RequestMemory appends,
-            int requestBytesMax,
+            RequestSizes sizes,
             Throttle throttle,
             Timing timing) {
         static Bounds of(ServedBroker broker) {
@@ -86,7 +86,7 @@ final class KafkaListener implements ClientListener {
                     broker.bounds().connections(),
                     broker.bounds().requests(),
                     broker.bounds().appends(),
-                    broker.config().limits().maxRequestBytes(),
+                    RequestSizes.of(broker.config().limits()),
                     broker.bounds().throttle(),
                     Timing.SYSTEM);
         }
@@ -152,8 +152,7 @@ final class KafkaListener implements ClientListener {
             if (drains) {
                 var _ = channel.close(); // It came while the others were told.
             }
-            var frames =
-                    new FrameReader(bounds.requestBytesMax(), bounds.memory(), Optional.of(client), channel.alloc());
+            var frames = new FrameReader(bounds.sizes(), bounds.memory(), Optional.of(client), channel.alloc());
             tls.ifPresentOrElse(
                     context ->
                             channel.pipeline().addLast(context.newHandler(channel.alloc()), new ChunkedWriteHandler()),

@@ -1,17 +1,15 @@
 package io.weirlog.kafka;
 
-import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.core.ConfigKey;
 import io.weirlog.metadata.core.ConfigType;
+import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
@@ -22,55 +20,58 @@ import org.jspecify.annotations.Nullable;
 
 /// Translates topic configs. Most of Kafka's exist here under the same name.
 public final class KafkaTopicConfigs {
-    private static final ConfigType INT = new ConfigType.Whole(Integer.MIN_VALUE, Integer.MAX_VALUE);
-    private static final ConfigType LONG = new ConfigType.Whole(Long.MIN_VALUE, Long.MAX_VALUE);
-    private static final ConfigType LIST = new ConfigType.SomeOf(List.of());
+    private static final String TIERED = "remote.storage.enable";
 
-    /// Kafka's configs for features that do not exist here. Each always has its default value, and can be set to that.
-    private static final Map<String, ConfigKey> FIXED = Stream.of(
-                    fixed("compression.gzip.level", INT, "-1"),
-                    fixed("compression.lz4.level", INT, "9"),
-                    fixed("compression.zstd.level", INT, "3"),
-                    fixed("follower.replication.throttled.replicas", LIST, ""),
-                    fixed("leader.replication.throttled.replicas", LIST, ""),
-                    fixed("local.retention.bytes", LONG, "-2"),
-                    fixed("local.retention.ms", LONG, "-2"),
-                    fixed("remote.log.copy.disable", new ConfigType.Flag(), "false"),
-                    fixed("remote.log.delete.on.disable", new ConfigType.Flag(), "false"),
-                    fixed("remote.storage.enable", new ConfigType.Flag(), "false"))
-            .collect(Collectors.toUnmodifiableMap(ConfigKey::name, Function.identity()));
+    /// Kafka does not know these. They are described as read-only, so that MirrorMaker does not copy them to Kafka.
+    private static final Set<String> OWN = Set.of(TopicConfigs.DURABILITY, TopicConfigs.IMPORTING);
 
     private KafkaTopicConfigs() {}
 
-    private static ConfigKey fixed(String name, ConfigType type, String value) {
-        return new ConfigKey(name, type, value, "Has no other value in this cluster.", FeatureRange.FIRST_LEVEL);
-    }
-
-    /// The config of that name, whether it is fixed or not.
+    /// The config of that name, with or without an effect.
     public static Optional<ConfigKey> find(String name) {
-        return Optional.ofNullable(TopicConfigs.keys().get(name)).or(() -> Optional.ofNullable(FIXED.get(name)));
+        return Optional.ofNullable(TopicConfigs.keys().get(name))
+                .or(() -> Optional.ofNullable(LenientConfigs.withoutEffect().get(name)));
     }
 
-    public static boolean isFixed(String name) {
-        return FIXED.containsKey(name);
+    static Stream<ConfigKey> all() {
+        return Stream.concat(TopicConfigs.keys().values().stream(), LenientConfigs.withoutEffect().values().stream());
     }
 
-    /// The configs that the service has to set. It checks their values; only fixed configs are checked here.
+    public static boolean hasNoEffect(String name) {
+        return LenientConfigs.withoutEffect().containsKey(name);
+    }
+
+    static boolean isOwn(String name) {
+        return OWN.contains(name);
+    }
+
+    /// Whether Kafka has a broker config for the default of this config.
+    static boolean hasBrokerDefault(String name) {
+        return !isOwn(name) && !name.startsWith("remote.") && !name.endsWith(".throttled.replicas");
+    }
+
+    /// Whether a topic can have a value for this name.
+    static boolean isStored(String name, int featureLevel) {
+        return find(name).filter(key -> key.since() <= featureLevel).isPresent();
+    }
+
+    /// The configs that the service has to set. It checks their values. Configs without an effect are checked here
+    /// and left out while the metadata cannot store them.
     ///
-    /// @throws org.apache.kafka.common.errors.ApiException if a value is missing, or not that of a fixed config
-    static Map<String, String> toSet(Map<String, @Nullable String> wanted) {
+    /// @throws org.apache.kafka.common.errors.ApiException if a value is missing or illegal
+    static Map<String, String> toSet(Map<String, @Nullable String> wanted, int featureLevel) {
         var configs = new TreeMap<String, String>();
         wanted.forEach((name, text) -> {
             if (text == null) {
                 throw Errors.INVALID_CONFIG.exception(name + ": the value is missing");
             }
             var value = find(name).map(key -> plain(key, text)).orElse(text);
-            var fixed = FIXED.get(name);
-            if (fixed == null) {
+            if (hasNoEffect(name) && !isStored(name, featureLevel)) {
+                LenientConfigs.problem(name, value).ifPresent(problem -> {
+                    throw Errors.INVALID_CONFIG.exception(problem);
+                });
+            } else {
                 configs.put(name, value);
-            } else if (!value.equals(fixed.defaultValue())) {
-                throw Errors.INVALID_CONFIG.exception(
-                        name + ": must be \"" + fixed.defaultValue() + "\" in this cluster, not \"" + value + "\"");
             }
         });
         return configs;
@@ -79,48 +80,56 @@ public final class KafkaTopicConfigs {
     /// Kafka also accepts `True`, and spaces around a value.
     private static String plain(ConfigKey key, String value) {
         var text = value.strip();
-        return key.type() instanceof ConfigType.Flag ? text.toLowerCase(Locale.ROOT) : text;
+        return type(key) == DescribeConfigsResponse.ConfigType.BOOLEAN ? text.toLowerCase(Locale.ROOT) : text;
     }
 
     /// Describes all configs of a topic, in the order of their names.
     ///
-    /// @param explicit the configs that were set for the topic
-    static List<DescribeConfigsResourceResult> describe(Map<String, String> explicit) {
-        return Stream.concat(TopicConfigs.keys().values().stream(), FIXED.values().stream())
-                .map(key -> describe(key, Optional.ofNullable(explicit.get(key.name()))))
+    /// @param stored the topic's configs in the metadata
+    static List<DescribeConfigsResourceResult> describe(Map<String, String> stored) {
+        return all().map(key -> describe(key, stored))
                 .sorted((one, other) -> one.name().compareTo(other.name()))
                 .toList();
     }
 
-    private static DescribeConfigsResourceResult describe(ConfigKey key, Optional<String> explicit) {
-        var synonyms = new ArrayList<DescribeConfigsSynonym>();
-        explicit.ifPresent(value -> synonyms.add(synonym(key, value, ConfigSource.TOPIC_CONFIG)));
-        synonyms.add(synonym(key, key.defaultValue(), ConfigSource.DEFAULT_CONFIG));
+    private static DescribeConfigsResourceResult describe(ConfigKey key, Map<String, String> stored) {
+        var name = key.name();
+        var defaultName = KafkaBrokerConfigs.defaultName(name);
+        var synonyms = Stream.of(
+                        synonym(name, stored.get(name), ConfigSource.TOPIC_CONFIG),
+                        synonym(
+                                defaultName,
+                                stored.get(TopicConfigs.inherited(name)),
+                                ConfigSource.STATIC_BROKER_CONFIG),
+                        synonym(defaultName, key.defaultValue(), ConfigSource.DEFAULT_CONFIG))
+                .filter(synonym -> synonym.value() != null)
+                .toList();
         var counts = synonyms.getFirst();
         return new DescribeConfigsResourceResult()
-                .setName(key.name())
+                .setName(name)
                 .setValue(counts.value())
                 .setConfigSource(counts.source())
-                .setReadOnly(isFixed(key.name()))
-                .setConfigType(type(key.type()).id())
+                .setReadOnly(isOwn(name) || name.equals(TIERED))
+                .setConfigType(type(key).id())
                 .setDocumentation(key.description())
                 .setSynonyms(synonyms);
     }
 
-    private static DescribeConfigsSynonym synonym(ConfigKey key, String value, ConfigSource source) {
-        return new DescribeConfigsSynonym().setName(key.name()).setValue(value).setSource(source.id());
+    private static DescribeConfigsSynonym synonym(String name, @Nullable String value, ConfigSource source) {
+        return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
     }
 
-    private static DescribeConfigsResponse.ConfigType type(ConfigType type) {
-        return switch (type) {
+    static DescribeConfigsResponse.ConfigType type(ConfigKey key) {
+        return switch (key.type()) {
             case ConfigType.Whole(var _, var max) ->
                 max <= Integer.MAX_VALUE
                         ? DescribeConfigsResponse.ConfigType.INT
                         : DescribeConfigsResponse.ConfigType.LONG;
             case ConfigType.Fraction _ -> DescribeConfigsResponse.ConfigType.DOUBLE;
             case ConfigType.Flag() -> DescribeConfigsResponse.ConfigType.BOOLEAN;
+            case ConfigType.OneOf _ when key.name().equals(TIERED) -> DescribeConfigsResponse.ConfigType.BOOLEAN;
             case ConfigType.OneOf _ -> DescribeConfigsResponse.ConfigType.STRING;
-            case ConfigType.SomeOf _ -> DescribeConfigsResponse.ConfigType.LIST;
+            case ConfigType.SomeOf _, ConfigType.Replicas _ -> DescribeConfigsResponse.ConfigType.LIST;
         };
     }
 }

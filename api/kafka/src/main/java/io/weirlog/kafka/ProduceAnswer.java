@@ -108,8 +108,8 @@ final class ProduceAnswer {
                     repeated.first()
                             .ifPresentOrElse(
                                     first -> appended(first.baseOffset().value(), first.appendTimeMillis()),
-                                    // Clients take it for a success whose offset nobody knows.
-                                    () -> failed(Errors.DUPLICATE_SEQUENCE_NUMBER));
+                                    // A sequence may start anywhere at this port, so the batch may never have come.
+                                    () -> failed(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
                 case BatchOutcome.Decided(AppendResult.NotAppended(var refusal)) -> {
                     failed(KafkaErrors.of(refusal));
                     if (refusal instanceof AppendRefusal.Importing) {

@@ -2,16 +2,25 @@ package io.weirlog.kafka;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.Acks;
 import io.weirlog.replication.ReplicationClock;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ConfigOrigin;
+import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.produce.BatchAppend;
 import io.weirlog.server.produce.BatchAppends;
+import io.weirlog.server.produce.BatchOutcome;
+import io.weirlog.server.request.TopicLookup;
 import io.weirlog.wire.ReceivedPayload;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -34,13 +43,33 @@ final class ProduceRequests {
     private final ClusterView cluster;
     private final BatchAppends appends;
     private final ReplicationClock clock;
+    private final IntSupplier batchBytesMax;
     private final InvalidBatches invalid = new InvalidBatches();
+    private final FirstBatches firstBatches = new FirstBatches();
 
-    ProduceRequests(NamedPartitions partitions, ClusterView cluster, BatchAppends appends, ReplicationClock clock) {
+    /// @param batchBytesMax see [#batchBytesMax(NodeConfig, TopicLookup)]
+    ProduceRequests(
+            NamedPartitions partitions,
+            ClusterView cluster,
+            BatchAppends appends,
+            ReplicationClock clock,
+            IntSupplier batchBytesMax) {
+        this.batchBytesMax = batchBytesMax;
         this.partitions = partitions;
         this.cluster = cluster;
         this.appends = appends;
         this.clock = clock;
+    }
+
+    /// The node's limit for batches, beside the topic's. `max.request.bytes` is one if an operator has set it, or
+    /// while followers may be unable to copy a larger batch.
+    static IntSupplier batchBytesMax(NodeConfig config, TopicLookup topics) {
+        var isSet = config.settings().stream()
+                .anyMatch(setting -> setting.key().equals(ConfigKeys.MAX_REQUEST_BYTES.name())
+                        && !(setting.origin() instanceof ConfigOrigin.Default));
+        return () -> isSet || !Feature.LARGE_BATCHES.isIn(topics.image().featureLevel())
+                ? config.limits().maxRequestBytes()
+                : Integer.MAX_VALUE;
     }
 
     CompletableFuture<Reply> produce(ProduceRequestData request, RequestContext context) {
@@ -103,6 +132,10 @@ final class ProduceRequests {
                     "the message formats before Kafka 0.11 (magic 0 and 1) are not supported, only magic 2 is");
         } else if (!bytes.hasRemaining() || isSeveral(bytes)) {
             expected.rejected(Errors.INVALID_RECORD, "a partition's records are one batch, no less and no more");
+        } else if (bytes.remaining() > batchBytesMax.getAsInt()) {
+            expected.rejected(
+                    Errors.MESSAGE_TOO_LARGE,
+                    "the batch has " + bytes.remaining() + " bytes, max.request.bytes is " + batchBytesMax.getAsInt());
         } else {
             append(id, bytes, terms, context, expected);
         }
@@ -123,6 +156,20 @@ final class ProduceRequests {
 
     private void append(
             TopicPartition id, ByteBuffer batch, Terms terms, RequestContext context, ProduceAnswer.Expected expected) {
+        var joins = context.version() >= JOINS_SINCE;
+        Consumer<BatchOutcome> outcomes = expected::told;
+        var startsAnywhere = false;
+        if (batch.remaining() >= BatchFormat.HEADER_BYTES
+                && RecordBatch.of(batch).hasProducer()) {
+            var header = RecordBatch.of(batch);
+            if (header.baseSequence() == 0) {
+                outcomes = firstBatches.arrived(id, header, clock.nanoTime()).andThen(outcomes);
+            } else {
+                // A producer whose batches join their transaction begins each transaction at sequence 0.
+                startsAnywhere =
+                        !(joins && header.isTransactional()) && !firstBatches.isAwaited(id, header, clock.nanoTime());
+            }
+        }
         context.frame().retain();
         var payload = ReceivedPayload.of(batch, context.frame()::release);
         appends.append(
@@ -135,7 +182,8 @@ final class ProduceRequests {
                         terms.deadlineNanos(),
                         Optional.of(context.client()),
                         terms.transactionalId(),
-                        context.version() >= JOINS_SINCE),
-                expected::told);
+                        joins,
+                        startsAnywhere),
+                outcomes);
     }
 }

@@ -55,7 +55,12 @@ final class ServedApis {
         var partitions = new NamedPartitions(topics, entries.partitions());
         var cluster = new ClusterView(broker.facts().clusterId(), topics, broker.listener());
         var coordinators = new CoordinatorLookup(topics, cluster, entries.groups(), entries.transactions());
-        var produce = new ProduceRequests(partitions, cluster, entries.appends(), means.clock());
+        var produce = new ProduceRequests(
+                partitions,
+                cluster,
+                entries.appends(),
+                means.clock(),
+                ProduceRequests.batchBytesMax(broker.config(), topics));
         var oneDisk = entries.partitions().dataDirectories().size() == 1;
         var fetch = new FetchRequests(
                 new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics)),
@@ -87,7 +92,9 @@ final class ServedApis {
                         offsets::endOfEpoch),
                 ServedApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, cluster::describe)));
         var rights = new ApiRights(new TopicNaming(topics), Administration.createsTopics(broker.config()));
-        return new ServedApis(observed(rights.before(rows, guard), broker, guard), transactions::announce, guard);
+        Consumer<ApiVersionsResponseData> features = answer -> ClusterFeatures.announce(topics.image(), answer);
+        return new ServedApis(
+                observed(rights.before(rows, guard), broker, guard), features.andThen(transactions::announce), guard);
     }
 
     private static List<ServedApi<?>> observed(List<ServedApi<?>> rows, ServedBroker broker, Guard guard) {

@@ -66,7 +66,8 @@ final class TopicCreations {
                 .setPartitions(topic.numPartitions() == BROKER_DEFAULT ? partitions : topic.numPartitions())
                 .setReplicationFactor(topic.replicationFactor() == BROKER_DEFAULT ? factor : topic.replicationFactor())
                 .addAllReplicas(replicas)
-                .putAllConfigs(KafkaTopicConfigs.toSet(wanted))
+                .putAllConfigs(KafkaTopicConfigs.toSet(wanted, topics.image().featureLevel()))
+                .setLenientConfigs(true)
                 .setValidateOnly(validateOnly)
                 .build();
         var created = calls.ask(service -> service.createTopic(request)).getTopic();
@@ -81,9 +82,11 @@ final class TopicCreations {
     }
 
     private List<CreatableTopicConfigs> configs(CreateTopicRequest request) {
-        var explicit = new HashMap<>(defaults.configs(request.getReplicationFactor()));
-        explicit.putAll(request.getConfigsMap());
-        return KafkaTopicConfigs.describe(explicit).stream()
+        var stored = defaults.stored(
+                request.getConfigsMap(),
+                request.getReplicationFactor(),
+                topics.image().featureLevel());
+        return KafkaTopicConfigs.describe(stored).stream()
                 .map(config -> new CreatableTopicConfigs()
                         .setName(config.name())
                         .setValue(config.value())

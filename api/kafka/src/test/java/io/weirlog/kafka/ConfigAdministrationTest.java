@@ -162,9 +162,6 @@ class ConfigAdministrationTest {
                 describe(topic("listed")).get("cleanup.policy").value());
         alter(topic("listed"), OpType.SUBTRACT, "cleanup.policy", "delete").get();
         assertEquals("compact", describe(topic("listed")).get("cleanup.policy").value());
-        refused(
-                InvalidConfigurationException.class,
-                alter(topic("listed"), OpType.SUBTRACT, "cleanup.policy", "compact"));
         refused(InvalidConfigurationException.class, alter(topic("listed"), OpType.APPEND, "retention.ms", "5"));
         assertEquals("compact", describe(topic("listed")).get("cleanup.policy").value());
     }

@@ -27,8 +27,11 @@ class FrameReaderTest {
     private static final int LARGE = 50_000;
 
     private final RequestMemory memory = new RequestMemory(LARGE, LARGE);
-    private final FrameReader reader =
-            new FrameReader(FRAME_BYTES_MAX, memory, Optional.empty(), UnpooledByteBufAllocator.DEFAULT);
+    private final FrameReader reader = new FrameReader(
+            new RequestSizes(FRAME_BYTES_MAX, FRAME_BYTES_MAX),
+            memory,
+            Optional.empty(),
+            UnpooledByteBufAllocator.DEFAULT);
 
     private static byte[] frame(int length, int content) {
         var frame = ByteBuffer.allocate(Integer.BYTES + length).putInt(length);
@@ -154,5 +157,19 @@ class FrameReaderTest {
         assertInstanceOf(Next.Incomplete.class, reader.next(hourNanos));
         assertFalse(reader.isLate(hourNanos + Duration.ofSeconds(29).toNanos()));
         assertTrue(reader.isLate(hourNanos + Duration.ofSeconds(31).toNanos()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "3, false"})
+    void onlyAProduceRequestMayExceedTheUsualSize(int apiKey, boolean read) {
+        var small = new FrameReader(
+                new RequestSizes(100, LARGE), memory, Optional.empty(), UnpooledByteBufAllocator.DEFAULT);
+        small.add(head(LARGE).writeByte(0));
+        assertInstanceOf(Next.Incomplete.class, small.next(0));
+
+        small.add(Unpooled.buffer().writeByte(apiKey).writeZero(LARGE - 2));
+
+        assertEquals(
+                read ? Next.Whole.class : Next.Nonsense.class, small.next(0).getClass());
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.config.NodeConfig;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -12,6 +14,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 
@@ -35,17 +38,32 @@ class KafkaTopicConfigsTest {
         assertEquals(
                 Map.of("preallocate", "true", "retention.ms", "5", "cleanup.policy", "compact, delete"),
                 KafkaTopicConfigs.toSet(
-                        Map.of("preallocate", "True", "retention.ms", " 5 ", "cleanup.policy", "compact, delete")));
+                        Map.of("preallocate", "True", "retention.ms", " 5 ", "cleanup.policy", "compact, delete"), 3));
     }
 
     @Test
-    void whatCannotBeOtherwiseMayBeSaid() {
+    void configsWithoutEffectAreLeftOutWhileTheMetadataCannotStoreThem() {
         assertEquals(
                 Map.of(),
-                KafkaTopicConfigs.toSet(Map.of("remote.storage.enable", "FALSE", "local.retention.ms", "-2")));
+                KafkaTopicConfigs.toSet(Map.of("remote.storage.enable", "FALSE", "local.retention.ms", "5"), 2));
         var refused = assertThrows(
                 InvalidConfigurationException.class,
-                () -> KafkaTopicConfigs.toSet(Map.of("remote.storage.enable", "true")));
+                () -> KafkaTopicConfigs.toSet(Map.of("remote.storage.enable", "true"), 2));
         assertTrue(known(refused.getMessage()).contains("remote.storage.enable"));
+    }
+
+    @Test
+    void aBrokerHasTheDefaultsOfTopicsUnderKafkasNames() {
+        var described = KafkaBrokerConfigs.describe(NodeConfig.embedded(Path.of("unused")), 1).stream()
+                .map(DescribeConfigsResourceResult::name)
+                .toList();
+        for (var name : LogConfig.nonInternalConfigNames()) {
+            var ofBroker = ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.get(name);
+            assertEquals(ofBroker != null, KafkaTopicConfigs.hasBrokerDefault(name), name);
+            if (ofBroker != null) {
+                assertEquals(ofBroker, KafkaBrokerConfigs.defaultName(name));
+                assertTrue(described.contains(ofBroker), ofBroker);
+            }
+        }
     }
 }

@@ -63,7 +63,12 @@ final class OpenPort implements AutoCloseable {
                         new LoginSession.Terms(
                                 NoLogins.NONE, AuthMode.OFF, () -> AccessImage.EMPTY, ReplicationClock.SYSTEM)),
                 new KafkaListener.Bounds(
-                        new ClientConnections(limits, registry), memory, appends, REQUEST_BYTES_MAX, throttle, timing),
+                        new ClientConnections(limits, registry),
+                        memory,
+                        appends,
+                        new RequestSizes(REQUEST_BYTES_MAX, REQUEST_BYTES_MAX),
+                        throttle,
+                        timing),
                 Optional.empty());
         listener.serve();
     }

@@ -146,10 +146,6 @@ class ProduceEdgesTest {
             assertEquals(1, produce(client, SHARED.name("repeated"), other).baseOffset());
             assertEquals(
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, error(produce(client, SHARED.name("repeated"), batch(id, 3))));
-            var unknown = produce(client, SHARED.name("repeated"), batch(id + 1, 3));
-            assertEquals(Errors.UNKNOWN_PRODUCER_ID, error(unknown));
-            // Without it, producers try the same for ever.
-            assertEquals(0, unknown.logStartOffset());
         }
     }
 
@@ -158,9 +154,8 @@ class ProduceEdgesTest {
                 Compression.NONE, producerId, (short) 0, sequence, new SimpleRecord("value".getBytes(UTF_8)));
     }
 
-    /// Kafka takes any sequence of a producer that it does not know, and this broker only the first.
     @Test
-    void aForgottenProducerBeginsAnew() throws Exception {
+    void aProducerGoesOnInATopicThatWasCreatedAgain() throws Exception {
         node.create(SHARED.name("forgetful"), 1);
         try (var producer = KafkaClients.producer(node, Map.of())) {
             for (var i = 0; i < 3; i++) {

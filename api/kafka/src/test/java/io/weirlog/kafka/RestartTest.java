@@ -12,9 +12,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +46,7 @@ class RestartTest {
                     producer.send(new ProducerRecord<>(TOPIC, "second")).get().offset());
             assertEquals("second", KafkaClients.poll(consumer, 1).getFirst().value());
             fencesWhoKnowsTheFormerLeader(node);
+            listsOffsetsWithTheEpochsOfTheirRecords(node);
         } finally {
             node.close();
         }
@@ -55,6 +59,24 @@ class RestartTest {
             var answer = (FetchResponse) client.ask(ApiKeys.FETCH, 12, request);
             var partition = answer.data().responses().getFirst().partitions().getFirst();
             assertEquals(Errors.FENCED_LEADER_EPOCH.code(), partition.errorCode());
+        }
+    }
+
+    /// Tools commit the offset together with this epoch.
+    private static void listsOffsetsWithTheEpochsOfTheirRecords(TestNode node) throws Exception {
+        assertEquals(0, listedEpoch(node, ListOffsetsRequest.EARLIEST_TIMESTAMP), "earliest");
+        assertEquals(0, listedEpoch(node, 1), "by time");
+        var present = listedEpoch(node, ListOffsetsRequest.LATEST_TIMESTAMP);
+        assertTrue(present > 0);
+        assertEquals(present, listedEpoch(node, ListOffsetsRequest.MAX_TIMESTAMP), "the second record");
+    }
+
+    private static int listedEpoch(TestNode node, long timestamp) throws Exception {
+        var request = (ListOffsetsRequestData) Samples.request(ApiKeys.LIST_OFFSETS, 7);
+        request.topics().getFirst().setName(TOPIC).partitions().getFirst().setTimestamp(timestamp);
+        try (var client = Wire.to(node)) {
+            var answer = (ListOffsetsResponse) client.ask(ApiKeys.LIST_OFFSETS, 7, request);
+            return answer.data().topics().getFirst().partitions().getFirst().leaderEpoch();
         }
     }
 }

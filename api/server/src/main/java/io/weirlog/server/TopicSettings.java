@@ -70,7 +70,8 @@ public final class TopicSettings {
                 .timestampAfterMaxMillis(configs.longValue(TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS))
                 .producerExpirationMillis(producerExpiration.toMillis())
                 .deleting(cleanup.contains("delete"))
-                .compacted(cleanup.contains("compact"))
+                .compacted(configs.isCompacted())
+                .wasCompacted(configs.wasCompacted())
                 .compaction(new CompactionConfig(
                         configs.doubleValue(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO),
                         configs.longValue(TopicConfigs.MIN_COMPACTION_LAG_MS),

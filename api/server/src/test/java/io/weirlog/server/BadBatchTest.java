@@ -64,9 +64,23 @@ class BadBatchTest extends BadInput {
                 Status.Code.INVALID_ARGUMENT,
                 ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
                 Integer.toString(MESSAGE_BYTES_MAX));
-        assertBatchRefused(
-                TestNode.batch(Compression.ZSTD, "x".repeat(10 * MESSAGE_BYTES_MAX)),
-                ErrorReason.ERROR_REASON_RECORD_TOO_LARGE);
+    }
+
+    @Test
+    void theSizeOfARecordCountsAfterCompression() {
+        var limit = Integer.toString(MESSAGE_BYTES_MAX);
+        node.createTopic("packed", 1, Map.of("max.message.bytes", limit, "compression.type", "zstd"));
+        var large = "x".repeat(10 * MESSAGE_BYTES_MAX);
+
+        node.append("packed", 0, large);
+        node.producer()
+                .append(AppendRequest.newBuilder()
+                        .setTopic("packed")
+                        .setPartition(0)
+                        .setBatch(bytes(TestNode.batch(Compression.GZIP, large)))
+                        .build());
+
+        assertEquals(List.of(large, large), node.values("packed", 0));
     }
 
     @Test

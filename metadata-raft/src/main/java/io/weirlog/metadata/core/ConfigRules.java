@@ -10,24 +10,54 @@ import java.util.TreeMap;
 /// Topics' configs change, and what follows from that for their partitions: a smaller `min.insync.replicas` leaves
 /// nobody eligible beside an in-sync set that is now large enough (R11), and a consent to unclean elections gives
 /// partitions a leader that nobody could lead (R12).
-final class ConfigRules {
+public final class ConfigRules {
     private ConfigRules() {}
 
     /// What is wrong with the explicit configs of a topic.
     static void check(MetadataState state, Map<String, String> configs, int replicationFactor, Problems problems) {
-        var found = TopicConfigs.problems(configs, state.featureLevel());
+        var found = state.has(Feature.LENIENT_CONFIGS)
+                ? lenientProblems(configs)
+                : strictProblems(configs, replicationFactor, state.featureLevel());
         found.forEach(problem -> problems.add(RejectReason.INVALID_CONFIG, "%s", problem));
+    }
+
+    private static List<String> lenientProblems(Map<String, String> configs) {
+        var problems = new ArrayList<String>();
+        new TreeMap<>(configs)
+                .forEach((name, value) ->
+                        LenientConfigs.problem(ownName(name), value).ifPresent(problems::add));
+        return problems;
+    }
+
+    private static String ownName(String name) {
+        return name.startsWith(TopicConfigs.INHERITED_PREFIX)
+                ? name.substring(TopicConfigs.INHERITED_PREFIX.length())
+                : name;
+    }
+
+    /// Returns what is wrong with `configs` without [LenientConfigs].
+    public static List<String> strictProblems(Map<String, String> configs, int replicationFactor, int featureLevel) {
+        var found = TopicConfigs.problems(configs, featureLevel);
         if (found.isEmpty() && configs.containsKey(TopicConfigs.MIN_INSYNC_REPLICAS)) {
             long minInSync = TopicConfigs.effective(configs).longValue(TopicConfigs.MIN_INSYNC_REPLICAS);
             if (minInSync > replicationFactor) {
-                problems.add(
-                        RejectReason.INVALID_CONFIG,
-                        "%s: %s is above the replication factor %s, so nothing could be acknowledged by all",
-                        TopicConfigs.MIN_INSYNC_REPLICAS,
-                        minInSync,
-                        replicationFactor);
+                return List.of("%s: %s is above the replication factor %s, so nothing could be acknowledged by all"
+                        .formatted(TopicConfigs.MIN_INSYNC_REPLICAS, minInSync, replicationFactor));
             }
         }
+        return found;
+    }
+
+    /// The refusal that the machine gives for these problems, of which there is at least one.
+    ///
+    /// @param otherwise the reply to the command without its configs
+    public static MetadataReply.Rejected rejection(MetadataReply otherwise, List<String> found) {
+        var problems = new Problems();
+        if (otherwise instanceof MetadataReply.Rejected(var reason, var message)) {
+            problems.add(reason, "%s", message);
+        }
+        found.forEach(problem -> problems.add(RejectReason.INVALID_CONFIG, "%s", problem));
+        return problems.rejection().orElseThrow();
     }
 
     static Decision alter(MetadataState state, AlterTopicConfigs command) {
@@ -41,7 +71,9 @@ final class ConfigRules {
         var configs = new TreeMap<>(topic.configs());
         configs.keySet().removeAll(command.delete());
         configs.putAll(command.set());
-        if (command.set().containsKey(TopicConfigs.MIN_INSYNC_REPLICAS)) {
+        if (state.has(Feature.LENIENT_CONFIGS)) {
+            check(state, command.set(), topic.replicationFactor(), problems);
+        } else if (command.set().containsKey(TopicConfigs.MIN_INSYNC_REPLICAS)) {
             check(state, configs, topic.replicationFactor(), problems);
         } else {
             // One that a reassignment has left above the replication factor stands in the way of nothing else.
@@ -49,13 +81,17 @@ final class ConfigRules {
                     .forEach(problem -> problems.add(RejectReason.INVALID_CONFIG, "%s", problem));
         }
         if (problems.isEmpty()) {
-            checkKept(topic.configs(), configs, problems);
+            checkKept(state, topic.configs(), configs, problems);
+            if (stopsCompaction(topic.configs(), configs)) {
+                configs.put(TopicConfigs.ONCE_COMPACTED, "true");
+            }
         }
         return problems.rejection().map(Decision::reject).orElseGet(() -> altered(state, topic, configs));
     }
 
     /// What records were acknowledged under, and what the files of a log may look like, holds for good.
-    private static void checkKept(Map<String, String> before, Map<String, String> after, Problems problems) {
+    private static void checkKept(
+            MetadataState state, Map<String, String> before, Map<String, String> after, Problems problems) {
         var was = TopicConfigs.effective(before);
         var is = TopicConfigs.effective(after);
         if (was.durability() != is.durability()) {
@@ -65,8 +101,7 @@ final class ConfigRules {
                     TopicConfigs.DURABILITY,
                     was.text(TopicConfigs.DURABILITY));
         }
-        if (was.list(TopicConfigs.CLEANUP_POLICY).contains("compact")
-                && !is.list(TopicConfigs.CLEANUP_POLICY).contains("compact")) {
+        if (stopsCompaction(before, after) && !state.has(Feature.LENIENT_CONFIGS)) {
             problems.add(
                     RejectReason.INVALID_CONFIG,
                     "%s: compact cannot be taken back, since the log may have gaps by now; add delete to it",
@@ -74,9 +109,16 @@ final class ConfigRules {
         }
     }
 
+    private static boolean stopsCompaction(Map<String, String> before, Map<String, String> after) {
+        return TopicConfigs.effective(before).isCompacted()
+                && !TopicConfigs.effective(after).isCompacted();
+    }
+
     private static void checkDeletions(MetadataState state, AlterTopicConfigs command, Problems problems) {
+        var lenient = state.has(Feature.LENIENT_CONFIGS);
         for (var key : command.delete()) {
-            TopicConfigs.unknown(key, state.featureLevel())
+            TopicConfigs.unknown(lenient ? ownName(key) : key, state.featureLevel())
+                    .filter(_ -> !lenient || !LenientConfigs.withoutEffect().containsKey(key))
                     .ifPresent(problem -> problems.add(RejectReason.INVALID_CONFIG, "%s", problem));
             if (command.set().containsKey(key)) {
                 problems.add(RejectReason.INVALID_CONFIG, "%s: either set or deleted, not both", Printable.text(key));

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// The legal values of a config.
 public sealed interface ConfigType {
@@ -117,6 +118,25 @@ public sealed interface ConfigType {
 
         static List<String> split(String value) {
             return Arrays.stream(value.split(",", -1)).map(String::strip).toList();
+        }
+    }
+
+    /// `*`, or any number of `PARTITION:BROKER` with commas between them.
+    record Replicas() implements ConfigType {
+        private static final Pattern REPLICA = Pattern.compile("([0-9]+:[0-9]+)?");
+
+        @Override
+        public Optional<String> problem(String value) {
+            return value.length() <= Short.MAX_VALUE
+                            && (value.equals("*")
+                                    || SomeOf.split(value).stream().allMatch(REPLICA.asMatchPredicate()))
+                    ? Optional.empty()
+                    : Optional.of("must be " + words() + ", not " + quoted(value));
+        }
+
+        @Override
+        public String words() {
+            return "* or a list of PARTITION:BROKER, in at most " + Short.MAX_VALUE + " characters";
         }
     }
 

@@ -2,10 +2,12 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.Durability;
 import io.weirlog.common.InvariantViolation;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// All configs of one topic, the defaults included. Reading a value parses it, so keep what a hot path needs.
 public final class EffectiveConfigs {
@@ -18,24 +20,38 @@ public final class EffectiveConfigs {
         this.explicit = new TreeMap<>(explicit);
     }
 
-    /// Every config in the order of the names.
+    /// Every config with an effect, and those without one that are set, in the order of the names.
     public List<Entry> entries() {
-        return TopicConfigs.keys().values().stream()
-                .map(key -> new Entry(key, text(key.name()), explicit.containsKey(key.name())))
+        var withoutEffect =
+                LenientConfigs.withoutEffect().values().stream().filter(key -> explicit.containsKey(key.name()));
+        return Stream.concat(TopicConfigs.keys().values().stream(), withoutEffect)
+                .sorted(Comparator.comparing(ConfigKey::name))
+                .map(key -> new Entry(key, text(key), explicit.containsKey(key.name())))
                 .toList();
     }
 
     /// The value as it is written.
     public String text(String name) {
+        return text(key(name));
+    }
+
+    private String text(ConfigKey key) {
+        return explicit.getOrDefault(
+                key.name(), explicit.getOrDefault(TopicConfigs.inherited(key.name()), key.defaultValue()));
+    }
+
+    private static ConfigKey key(String name) {
         var key = TopicConfigs.keys().get(name);
         if (key == null) {
             throw new InvariantViolation("no topic config " + name);
         }
-        return explicit.getOrDefault(name, key.defaultValue());
+        return key;
     }
 
+    /// The value in effect: one of [LenientConfigs] counts as the nearest one in the config's range.
     public long longValue(String name) {
-        return Long.parseLong(text(name));
+        var value = Long.parseLong(text(name));
+        return key(name).type() instanceof ConfigType.Whole(var min, var max) ? Math.clamp(value, min, max) : value;
     }
 
     /// @throws ArithmeticException if the table allows more than an int for that config
@@ -59,6 +75,15 @@ public final class EffectiveConfigs {
 
     public List<String> list(String name) {
         return ConfigType.SomeOf.split(text(name));
+    }
+
+    public boolean isCompacted() {
+        return list(TopicConfigs.CLEANUP_POLICY).contains("compact");
+    }
+
+    /// Whether the topic is compacted, or ever was.
+    public boolean wasCompacted() {
+        return isCompacted() || explicit.containsKey(TopicConfigs.ONCE_COMPACTED);
     }
 
     public Durability durability() {

@@ -40,7 +40,14 @@ public enum Feature {
     /// The metadata keep users, tokens, access rules and quotas.
     ACCESS(2, "Users, tokens, access rules and quotas can be kept in the cluster."),
     /// Coordinators of groups store negative offsets, at which those of older versions stop loading.
-    NEGATIVE_OFFSETS(3, "Kafka clients can commit negative offsets, as KafkaJS does to reset a group.");
+    NEGATIVE_OFFSETS(3, "Kafka clients can commit negative offsets, as KafkaJS does to reset a group."),
+    /// Topics take [LenientConfigs], keep inherited configs apart from their own, and can stop being compacted.
+    LENIENT_CONFIGS(
+            3,
+            "Kafka clients can set the topic configs that Kafka accepts, and a compacted topic can stop being"
+                    + " compacted."),
+    /// Followers take batches above their own `max.request.bytes`. Those of version 0.2.0 would stop at them.
+    LARGE_BATCHES(3, "Kafka clients can write batches as large as the topic's max.message.bytes.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

@@ -45,6 +45,11 @@ public final class TopicConfigs {
     public static final String SEGMENT_MS = "segment.ms";
     public static final String UNCLEAN_LEADER_ELECTION_ENABLE = "unclean.leader.election.enable";
 
+    /// Marks a topic that is no longer compacted: its logs may still have gaps. Only the metadata machine sets it.
+    static final String ONCE_COMPACTED = "once.compacted";
+
+    static final String INHERITED_PREFIX = "topic.defaults.";
+
     private static final long FOREVER = Long.MAX_VALUE;
 
     /// The feature level that brought [#IMPORTING].
@@ -208,7 +213,13 @@ public final class TopicConfigs {
         return new EffectiveConfigs(explicit);
     }
 
-    private static Optional<String> problem(String name, String value, int featureLevel) {
+    /// The name under which a topic stores the value that it took from a node's defaults, from
+    /// [Feature#LENIENT_CONFIGS] on. The topic's own value takes precedence.
+    public static String inherited(String name) {
+        return INHERITED_PREFIX + name;
+    }
+
+    static Optional<String> problem(String name, String value, int featureLevel) {
         return unknown(name, featureLevel)
                 .or(() -> Optional.ofNullable(KEYS.get(name))
                         .flatMap(key -> key.type().problem(value))
@@ -216,7 +227,7 @@ public final class TopicConfigs {
     }
 
     /// What to say of a name that no config of that feature level has; empty for the others.
-    static Optional<String> unknown(String name, int featureLevel) {
+    public static Optional<String> unknown(String name, int featureLevel) {
         var known = KEYS.values().stream()
                 .filter(key -> key.since() <= featureLevel)
                 .map(ConfigKey::name)
@@ -228,7 +239,7 @@ public final class TopicConfigs {
         return Optional.of("unknown config \"" + Printable.text(name) + "\"" + meant.orElse(""));
     }
 
-    private static SortedMap<String, ConfigKey> table(ConfigKey... keys) {
+    static SortedMap<String, ConfigKey> table(ConfigKey... keys) {
         var table = new TreeMap<String, ConfigKey>();
         for (var key : keys) {
             table.put(key.name(), key);

@@ -89,4 +89,53 @@ class ConfigRulesTest {
     private static MetadataCommand alter(Map<String, String> set, String... delete) {
         return new MetadataCommand.AlterTopicConfigs(Commands.request(), new TopicRef.ByName("t"), set, Set.of(delete));
     }
+
+    @Test
+    void aTopicRemembersThatItWasCompacted() {
+        var state = atLevel3(Map.of("cleanup.policy", "compact"));
+
+        var configs = TopicConfigs.effective(applied(state, alter(Map.of(), "cleanup.policy")));
+
+        assertEquals(List.of(false, true), List.of(configs.isCompacted(), configs.wasCompacted()));
+    }
+
+    @Test
+    void aLenientValueCountsAsTheNearestOneInTheRange() {
+        var state = atLevel3(Map.of("max.message.bytes", "104857600", "topic.defaults.retention.bytes", "7"));
+
+        var configs = TopicConfigs.effective(applied(state, alter(Map.of("min.insync.replicas", "20"))));
+
+        assertEquals("104857600", configs.text("max.message.bytes"));
+        assertEquals(64 << 20, configs.intValue("max.message.bytes"));
+        assertEquals(7, configs.longValue("retention.bytes"));
+    }
+
+    @Test
+    void lenientValuesWaitForTheirFeatureLevel() {
+        cluster.register(1);
+        cluster.create("t", 1, Map.of());
+
+        for (var name : List.of("retention.bytes", "local.retention.ms", "topic.defaults.retention.bytes")) {
+            assertEquals(
+                    RejectReason.INVALID_CONFIG,
+                    cluster.rejection(alter(Map.of(name, "-2"))).reason());
+        }
+    }
+
+    private MetadataState atLevel3(Map<String, String> configs) {
+        cluster.register(1);
+        cluster.create("t", 1, Map.of());
+        var state = cluster.state().evolve(new MetadataEvent.FeatureLevelFinalized(3));
+        return MetadataMachine.apply(state, state.index() + 1, alter(configs)).state();
+    }
+
+    private static Map<String, String> applied(MetadataState state, MetadataCommand command) {
+        var applied = MetadataMachine.apply(state, state.index() + 1, command);
+        assertEquals(new MetadataReply.Done(state.index() + 1), applied.reply());
+        return applied.state()
+                .topics()
+                .find(new TopicRef.ByName("t"))
+                .orElseThrow()
+                .configs();
+    }
 }

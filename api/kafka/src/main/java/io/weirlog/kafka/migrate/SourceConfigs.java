@@ -21,7 +21,7 @@ record SourceConfigs(Map<String, String> carried, List<String> leftOut) {
             var known = KafkaTopicConfigs.find(entry.name());
             var isDefault =
                     known.filter(key -> key.defaultValue().equals(value)).isPresent();
-            if (known.isPresent() && !KafkaTopicConfigs.isFixed(entry.name())) {
+            if (known.isPresent() && !KafkaTopicConfigs.hasNoEffect(entry.name())) {
                 carried.put(entry.name(), value);
             } else if (!isDefault && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
                 leftOut.add(entry.name() + "=" + value);

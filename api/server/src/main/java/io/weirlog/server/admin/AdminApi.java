@@ -51,7 +51,6 @@ import io.weirlog.v1.TopicSummary;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -191,7 +190,13 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
 
     private void createTopic(
             RequestId requestId, CreateTopicRequest request, StreamObserver<CreateTopicResponse> response) {
-        var command = createCommand(requestId, request);
+        var configs = new RequestedConfigs(topics.image(), newTopics);
+        var command = createCommand(requestId, request, configs);
+        var problem = configs.problem(request, command);
+        if (problem.isPresent()) {
+            MetadataRequests.fail(response, problem.get());
+            return;
+        }
         if (request.getValidateOnly()) {
             var reply = topics.image().dryRun(command);
             if (reply instanceof MetadataReply.Rejected rejected) {
@@ -212,7 +217,8 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
                 created -> created(request.getName(), created, response));
     }
 
-    private MetadataCommand.CreateTopic createCommand(RequestId requestId, CreateTopicRequest request) {
+    private MetadataCommand.CreateTopic createCommand(
+            RequestId requestId, CreateTopicRequest request, RequestedConfigs configs) {
         var live = (int) topics.image().brokers().stream()
                 .filter(broker -> !broker.fenced())
                 .count();
@@ -222,8 +228,6 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
                 : replicas.getFirst().size();
         int factor = request.hasReplicationFactor() ? request.getReplicationFactor() : usualFactor;
         int partitions = replicas.isEmpty() ? newTopics.partitions() : replicas.size();
-        var configs = new TreeMap<>(newTopics.configs(factor));
-        configs.putAll(request.getConfigsMap());
         return new MetadataCommand.CreateTopic(
                 requestId,
                 new NewTopic(
@@ -232,7 +236,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
                         request.hasPartitions() ? request.getPartitions() : partitions,
                         factor,
                         replicas,
-                        configs));
+                        configs.ofNewTopic(request, factor)));
     }
 
     /// Answers once the new topic's partitions can be used wherever they are led, so that a client may write at once.

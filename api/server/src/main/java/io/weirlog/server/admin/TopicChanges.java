@@ -34,8 +34,6 @@ import io.weirlog.v1.MoveResult;
 import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.Replicas;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -70,7 +68,13 @@ final class TopicChanges {
 
     void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> response) {
         MetadataRequests.id(request.getRequestId(), response).ifPresent(requestId -> {
-            var command = alterCommand(requestId, request);
+            var configs = new RequestedConfigs(topics.image(), defaults);
+            var command = configs.command(requestId, request);
+            var problem = configs.problem(request, command);
+            if (problem.isPresent()) {
+                MetadataRequests.fail(response, problem.get());
+                return;
+            }
             change(command, request.getValidateOnly(), request.getName(), response, done -> {
                 var answer = AlterTopicResponse.newBuilder();
                 if (done) {
@@ -91,23 +95,6 @@ final class TopicChanges {
     private static boolean namesImporting(AlterTopicRequest request) {
         return request.containsSetConfigs(TopicConfigs.IMPORTING)
                 || request.getDeleteConfigsList().contains(TopicConfigs.IMPORTING);
-    }
-
-    /// A deleted config gets the value that a new topic would have. The built-in default may be less safe.
-    private MetadataCommand.AlterTopicConfigs alterCommand(RequestId requestId, AlterTopicRequest request) {
-        var set = new HashMap<>(request.getSetConfigsMap());
-        var deleted = new HashSet<>(request.getDeleteConfigsList());
-        var defaultsHere = topics.image()
-                .topic(request.getName())
-                .map(topic -> defaults.configs(topic.replicationFactor()))
-                .orElseGet(defaults::configs);
-        defaultsHere.forEach((key, value) -> {
-            // A config that is both set and deleted is refused.
-            if (!set.containsKey(key) && deleted.remove(key)) {
-                set.put(key, value);
-            }
-        });
-        return new MetadataCommand.AlterTopicConfigs(requestId, new TopicRef.ByName(request.getName()), set, deleted);
     }
 
     void createPartitions(CreatePartitionsRequest request, StreamObserver<CreatePartitionsResponse> response) {

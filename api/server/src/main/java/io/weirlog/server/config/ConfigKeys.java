@@ -284,7 +284,8 @@ public final class ConfigKeys {
             "max.request.bytes",
             ConfigTypes.bytesInt(64 * 1024, BATCH_BYTES_MAX),
             "8MiB",
-            "The size of the largest request, and so of the largest record batch.");
+            "The size of the largest request, and so of the largest record batch. Kafka clients may write larger"
+                    + " batches unless this key is set.");
     public static final ConfigKey<Long> REQUEST_MEMORY_BYTES = key(
             "request.memory.bytes",
             ConfigTypes.bytesLong(MIB, 64 * GIB),

@@ -3,6 +3,7 @@ package io.weirlog.server.config;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.SyncConfig;
 import io.weirlog.tls.TlsFiles;
@@ -73,6 +74,15 @@ public record NodeConfig(
                     TopicConfigs.MIN_INSYNC_REPLICAS,
                     (_, value) -> Integer.parseInt(value) > replicas ? Integer.toString(Math.max(1, replicas)) : value);
             return reachable;
+        }
+
+        /// The configs that the metadata store for a new topic: its own, and these defaults.
+        public Map<String, String> stored(Map<String, String> own, int replicas, int featureLevel) {
+            var apart = Feature.LENIENT_CONFIGS.isIn(featureLevel);
+            var stored = new TreeMap<String, String>();
+            configs(replicas).forEach((name, value) -> stored.put(apart ? TopicConfigs.inherited(name) : name, value));
+            stored.putAll(own);
+            return stored;
         }
     }
 

@@ -26,7 +26,7 @@ final class OffsetSearch {
         var log = view.log();
         var epoch = view.epoch();
         return switch (query) {
-            case OffsetQuery.Earliest() -> Judged.surely(found(log.logStartOffset()));
+            case OffsetQuery.Earliest() -> Judged.surely(found(log.logStartOffset(), epochAt(log.logStartOffset())));
             case OffsetQuery.At(var offset) -> given(offset);
             // They would tell a watermark that may be earlier than what a former leader told.
             case OffsetQuery.Latest _, OffsetQuery.AtTime _, OffsetQuery.LatestTime _
@@ -46,7 +46,7 @@ final class OffsetSearch {
     /// stays.
     static Offset withGap(PartitionView.Leading view, Offset epochEnd) throws IOException {
         var log = view.log();
-        if (!log.config().compacted()) {
+        if (!log.config().wasCompacted()) {
             return epochEnd;
         }
         return switch (log.read(epochEnd, 1, log.logEndOffset())) {
@@ -68,9 +68,14 @@ final class OffsetSearch {
     }
 
     private OffsetOutcome record(Optional<TimestampAndOffset> found) {
-        return found.<OffsetOutcome>map(place ->
-                        new OffsetOutcome.Found(place.offset(), OptionalLong.of(place.timestampMillis()), view.epoch()))
+        return found.<OffsetOutcome>map(place -> new OffsetOutcome.Found(
+                        place.offset(), OptionalLong.of(place.timestampMillis()), epochAt(place.offset())))
                 .orElseGet(() -> new OffsetOutcome.TooLate(end, view.epoch()));
+    }
+
+    /// The epoch that wrote the record. Tools commit it with the offset, and consumers compare it with later ones.
+    private LeaderEpoch epochAt(Offset offset) {
+        return view.log().epochAt(offset).orElse(view.epoch());
     }
 
     private OffsetOutcome found(Offset offset) {

@@ -1,7 +1,7 @@
 package io.weirlog.server.http;
 
 import com.google.gson.JsonArray;
-import com.google.protobuf.util.Timestamps;
+import io.weirlog.server.request.RecordCodec;
 import io.weirlog.v1.ConsumedRecord;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -11,8 +11,8 @@ final class FoundRecords {
     static final int BYTES_MAX = 8 << 20;
 
     /// Records of one partition stay in their order, also within a millisecond.
-    private static final Comparator<Found> BY_TIME = Comparator.comparing(
-                    (Found one) -> one.record.getTimestamp(), Timestamps.comparator())
+    private static final Comparator<Found> BY_TIME = Comparator.comparingLong(
+                    (Found one) -> RecordCodec.millis(one.record.getTimestamp()))
             .thenComparingInt(Found::partition)
             .thenComparingLong(one -> one.record.getOffset());
 

@@ -70,7 +70,7 @@ final class BrokerStorage implements AutoCloseable {
                             logs.cleaner(),
                             logs.reassignmentBytesPerSecond(),
                             reserve),
-                    ReplicationClock.SYSTEM,
+                    new NodeClock(ReplicationClock.SYSTEM, config.dataDir()),
                     transport,
                     isrController));
         } catch (IOException e) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param peer whose share of the request memory the batch counts for; empty: nobody's
 /// @param transactionalId of the producer, if the batch belongs to a transaction
 /// @param joins whether that makes the partition a part of the transaction; else it must be one already
+/// @param startsAnywhere see [io.weirlog.replication.AppendCommand#startsAnywhere]
 public record BatchAppend(
         TopicPartition id,
         ReceivedPayload batch,
@@ -25,7 +26,22 @@ public record BatchAppend(
         long deadlineNanos,
         Optional<ClientIdentity> peer,
         Optional<String> transactionalId,
-        boolean joins) {
+        boolean joins,
+        boolean startsAnywhere) {
+
+    /// One whose producer must be known, or begin at sequence 0.
+    public BatchAppend(
+            TopicPartition id,
+            ReceivedPayload batch,
+            Acks acks,
+            Optional<Offset> expectedBaseOffset,
+            boolean imported,
+            long deadlineNanos,
+            Optional<ClientIdentity> peer,
+            Optional<String> transactionalId,
+            boolean joins) {
+        this(id, batch, acks, expectedBaseOffset, imported, deadlineNanos, peer, transactionalId, joins, false);
+    }
     /// One of a producer that is in no transaction.
     public BatchAppend(
             TopicPartition id,
@@ -39,6 +55,15 @@ public record BatchAppend(
 
     BatchAppend withDeadlineNanos(long newDeadlineNanos) {
         return new BatchAppend(
-                id, batch, acks, expectedBaseOffset, imported, newDeadlineNanos, peer, transactionalId, joins);
+                id,
+                batch,
+                acks,
+                expectedBaseOffset,
+                imported,
+                newDeadlineNanos,
+                peer,
+                transactionalId,
+                joins,
+                startsAnywhere);
     }
 }

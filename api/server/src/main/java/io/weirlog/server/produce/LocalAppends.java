@@ -78,7 +78,8 @@ final class LocalAppends implements AppendRoute {
                             }
                             tell(id, result, outcomes);
                         }),
-                        TransactionGate.of(append, transactions, exclusiveTransactions)));
+                        TransactionGate.of(append, transactions, exclusiveTransactions),
+                        append.startsAnywhere()));
     }
 
     private boolean isOnFullDisk(TopicPartition id) {

@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.TimestampBounds;
+import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.request.RecordCodec;
 import io.weirlog.v1.ErrorReason;
@@ -39,7 +40,7 @@ final class RecordEncoder {
     /// @param batch empty, with its compression and its producer's numbers
     Encoded encode(List<Record> records, RecordBatchBuilder batch) {
         for (var record : records) {
-            var problem = problem(record);
+            var problem = sizeProblem(record, batch).or(() -> problem(record));
             if (problem.isPresent()) {
                 return new Encoded.Refused(problem.get());
             }
@@ -53,12 +54,19 @@ final class RecordEncoder {
                 : new Encoded.Batch(Payload.of(bytes));
     }
 
-    private Optional<Problem> problem(Record record) {
+    /// `max.message.bytes` counts after compression, so a larger record is refused only if it cannot shrink to fit.
+    private Optional<Problem> sizeProblem(Record record, RecordBatchBuilder batch) {
         var limits = config.batchLimits();
         var bytes = RecordCodec.encodedBytesMax(record);
-        if (bytes > limits.batchBytesMax()) {
-            return Optional.of(tooLarge(ErrorReason.ERROR_REASON_RECORD_TOO_LARGE, "a record", bytes, limits));
-        }
+        var mayFit = batch.compression() != Compression.NONE
+                && batch.estimatedBytes() + bytes <= limits.decompressedBytesMax();
+        return bytes > limits.batchBytesMax() && !mayFit
+                ? Optional.of(tooLarge(ErrorReason.ERROR_REASON_RECORD_TOO_LARGE, "a record", bytes, limits))
+                : Optional.empty();
+    }
+
+    private Optional<Problem> problem(Record record) {
+        var limits = config.batchLimits();
         var time = record.getTimestamp();
         if (record.hasTimestamp() && !(RecordCodec.isPossible(time) && bounds.admit(RecordCodec.millis(time)))) {
             return Optional.of(wrongTime(time));

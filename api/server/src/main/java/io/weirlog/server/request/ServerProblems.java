@@ -369,7 +369,6 @@ public final class ServerProblems {
         var reason = switch (verdict.reason()) {
             case WRONG_CRC -> ErrorReason.ERROR_REASON_BATCH_CORRUPT;
             case BATCH_TOO_LARGE, DECOMPRESSED_TOO_LARGE -> ErrorReason.ERROR_REASON_BATCH_TOO_LARGE;
-            case RECORD_TOO_LARGE -> ErrorReason.ERROR_REASON_RECORD_TOO_LARGE;
             case UNSUPPORTED_MAGIC -> ErrorReason.ERROR_REASON_UNSUPPORTED_FORMAT;
             case UNKNOWN_COMPRESSION -> ErrorReason.ERROR_REASON_UNSUPPORTED_COMPRESSION;
             case CONTROL_BATCH -> ErrorReason.ERROR_REASON_BATCH_REFUSED;

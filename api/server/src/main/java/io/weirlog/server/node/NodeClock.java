@@ -1,0 +1,92 @@
+package io.weirlog.server.node;
+
+import io.weirlog.log.RetentionClock;
+import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.SmallFiles;
+import io.weirlog.log.storage.Storage;
+import io.weirlog.replication.ReplicationClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A broker's clock. It stores the time that retention trusts, so that a jump across a restart is noticed too.
+final class NodeClock implements ReplicationClock {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeClock.class);
+
+    /// One line: milliseconds since 1970.
+    static final String FILE = "retention-time";
+
+    private final Storage storage = new FileStorage();
+    private final ReplicationClock machine;
+    private final Path file;
+    private final RetentionClock retention;
+    private boolean behind;
+    private boolean storeFails;
+
+    /// @param home the node's own folder
+    NodeClock(ReplicationClock machine, Path home) {
+        this.machine = machine;
+        this.file = home.resolve(FILE);
+        this.retention = new RetentionClock(stored(), monotonicMillis());
+    }
+
+    private OptionalLong stored() {
+        try {
+            return SmallFiles.readLines(storage, file).orElse(List.of()).stream()
+                    .filter(line -> line.matches("\\d{1,15}"))
+                    .mapToLong(Long::parseLong)
+                    .findFirst();
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read, so retention trusts the clock: {}", file, e.toString());
+            return OptionalLong.empty();
+        }
+    }
+
+    private long monotonicMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(machine.nanoTime());
+    }
+
+    @Override
+    public long nanoTime() {
+        return machine.nanoTime();
+    }
+
+    @Override
+    public long wallMillis() {
+        return machine.wallMillis();
+    }
+
+    @Override
+    public long retentionMillis() {
+        var wallMillis = machine.wallMillis();
+        var trustedMillis = retention.trustedNow(wallMillis, monotonicMillis());
+        if (trustedMillis < wallMillis && !behind) {
+            LOG.warn(
+                    "the clock has jumped to {}, or the node was stopped for long: retention goes by {} and catches up"
+                            + " by an hour a minute",
+                    Instant.ofEpochMilli(wallMillis),
+                    Instant.ofEpochMilli(trustedMillis));
+        }
+        behind = trustedMillis < wallMillis;
+        retention.latestMillis().ifPresent(this::store);
+        return trustedMillis;
+    }
+
+    /// Retention goes on after a failure: it may be what frees a full disk.
+    private void store(long millis) {
+        try {
+            SmallFiles.replace(storage, file, millis + "\n");
+            storeFails = false;
+        } catch (IOException e) {
+            if (!storeFails) {
+                LOG.warn("{} cannot be written: {}", file, e.toString());
+            }
+            storeFails = true;
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.weirlog.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.replication.ReplicationClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeClockTest {
+    private static final long NOW = 1_700_000_000_000L;
+    private static final long HOUR = 3_600_000;
+
+    @TempDir
+    Path home;
+
+    private record Stopped(long nanoTime, long wallMillis) implements ReplicationClock {}
+
+    private long afterAStartAt(long wallMillis) {
+        return new NodeClock(new Stopped(0, wallMillis), home).retentionMillis();
+    }
+
+    @Test
+    void aJumpAcrossARestartIsFollowedFromTheStoredTime() {
+        assertEquals(NOW, afterAStartAt(NOW));
+        assertEquals(NOW + 5, afterAStartAt(NOW + 5));
+
+        assertEquals(NOW + 5 + HOUR, afterAStartAt(NOW + 240 * HOUR));
+        assertEquals(NOW + 5 + 2 * HOUR, afterAStartAt(NOW + 240 * HOUR));
+    }
+
+    @Test
+    void aDamagedFileCountsAsNone() throws IOException {
+        Files.writeString(home.resolve(NodeClock.FILE), "soon\n");
+
+        assertEquals(NOW, afterAStartAt(NOW));
+    }
+}

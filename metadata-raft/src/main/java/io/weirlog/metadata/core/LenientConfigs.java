@@ -1,0 +1,62 @@
+package io.weirlog.metadata.core;
+
+import io.weirlog.metadata.core.ConfigType.Flag;
+import io.weirlog.metadata.core.ConfigType.Replicas;
+import io.weirlog.metadata.core.ConfigType.Whole;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// The topic configs and values that Kafka accepts beyond [TopicConfigs]. Topics can have them from
+/// [Feature#LENIENT_CONFIGS] on. They are stored as given, because tools compare what they set with what they read.
+public final class LenientConfigs {
+    private static final String NO_EFFECT = "Has no effect in Weirlog: ";
+    private static final String LEVELS = "batches keep their producer's compression.";
+    private static final String THROTTLES = "the node key reassignment.bytes.per.second limits moves.";
+    private static final String TIERS = "there is no tiered storage.";
+
+    private static final SortedMap<String, ConfigKey> WITHOUT_EFFECT = TopicConfigs.table(
+            key("compression.gzip.level", new Whole(-1, 9), "-1", LEVELS),
+            key("compression.lz4.level", new Whole(1, 17), "9", LEVELS),
+            key("compression.zstd.level", new Whole(-131_072, 22), "3", LEVELS),
+            key("follower.replication.throttled.replicas", new Replicas(), "", THROTTLES),
+            key("leader.replication.throttled.replicas", new Replicas(), "", THROTTLES),
+            key("local.retention.bytes", new Whole(-2, Long.MAX_VALUE), "-2", TIERS),
+            key("local.retention.ms", new Whole(-2, Long.MAX_VALUE), "-2", TIERS),
+            key("remote.log.copy.disable", new Flag(), "false", TIERS),
+            key("remote.log.delete.on.disable", new Flag(), "false", TIERS),
+            // A topic that counts on tiers would fill the disks, so only the default is legal.
+            key("remote.storage.enable", new ConfigType.OneOf(List.of("false")), "false", TIERS));
+
+    /// A value outside the range in [TopicConfigs] has the effect of the nearest one inside it.
+    private static final Map<String, Whole> WIDER = Map.of(
+            TopicConfigs.MAX_MESSAGE_BYTES, new Whole(0, Integer.MAX_VALUE),
+            TopicConfigs.MIN_INSYNC_REPLICAS, new Whole(1, Integer.MAX_VALUE),
+            TopicConfigs.RETENTION_BYTES, new Whole(Long.MIN_VALUE, Long.MAX_VALUE),
+            TopicConfigs.SEGMENT_INDEX_BYTES, new Whole(4, Integer.MAX_VALUE));
+
+    private LenientConfigs() {}
+
+    private static ConfigKey key(String name, ConfigType type, String defaultValue, String why) {
+        return new ConfigKey(name, type, defaultValue, NO_EFFECT + why, Feature.LENIENT_CONFIGS.since());
+    }
+
+    /// The configs that nothing reads, by name.
+    public static SortedMap<String, ConfigKey> withoutEffect() {
+        return WITHOUT_EFFECT;
+    }
+
+    /// Returns what is wrong with a config that a client names, in a cluster that has the feature.
+    public static Optional<String> problem(String name, String value) {
+        // An empty policy neither deletes nor compacts.
+        if (name.equals(TopicConfigs.CLEANUP_POLICY) && value.isEmpty()) {
+            return Optional.empty();
+        }
+        var idle = WITHOUT_EFFECT.get(name);
+        var type = idle == null ? WIDER.get(name) : idle.type();
+        return type == null
+                ? TopicConfigs.problem(name, value, Feature.LENIENT_CONFIGS.since())
+                : type.problem(value).map(problem -> name + ": " + problem);
+    }
+}
