@@ -85,7 +85,7 @@ final class Departure {
         var metadata = assignment.metadata();
         return leftInEpoch.isPresent()
                 && metadata.partitionEpoch() >= leftInEpoch.getAsLong()
-                && !metadata.inSync().contains(self)
+                && !assignment.isComplete(self)
                 && !assignment.isLedBy(self);
     }
 }

@@ -16,6 +16,7 @@ import io.weirlog.replication.core.PartitionMetadata;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -96,6 +97,23 @@ class DepartureTest {
         assertEquals(
                 7,
                 departure.ask(assignment(2, 7, 1, 2, 3), 60_000).orElseThrow().partitionEpoch());
+    }
+
+    @Test
+    void leavesAgainIfItHasBecomeEligibleSince() {
+        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
+        departure.answered(new Outcome.Altered(new LeaderEpoch(4), 6));
+        var outside = assignment(2, 8, 2);
+        var eligible = new PartitionAssignment(
+                outside.id(),
+                outside.topic(),
+                outside.leader(),
+                outside.metadata(),
+                Set.of(),
+                new PartitionAssignment.Elections(Set.of(SELF), false),
+                outside.logConfig());
+        assertFalse(departure.isThrough(eligible));
+        assertTrue(departure.ask(eligible, 60_000).isPresent());
     }
 
     @Test
