@@ -1,9 +1,19 @@
 package io.weirlog.log;
 
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /// Which partition a log belongs to: by id, which decides (M4), and by the topic's name, for people.
 public record PartitionIdentity(String topic, TopicPartition id) {
+    /// Reads which topic a log's directory belongs to, without opening the log. Empty if the directory does not say.
+    public static Optional<TopicId> topicIdIn(Storage storage, Path directory) throws IOException {
+        return PartitionMetadataFile.read(storage, directory).flatMap(PartitionMetadataFile::topicId);
+    }
+
     /// The name of its directory: `<topic>-<partition>`.
     public String directoryName() {
         return topic + "-" + id.partition();

@@ -67,6 +67,15 @@ final class PartitionMetadataFile {
         return Optional.of(new LogOpenFailure.OtherTopic(directory, identity, text));
     }
 
+    /// The topic that these lines name; empty if they are damaged or of another version.
+    static Optional<TopicId> topicId(List<String> lines) {
+        return lines.size() == 2
+                        && lines.get(0).equals(VERSION_KEY + VERSION)
+                        && lines.get(1).startsWith(TOPIC_ID_KEY)
+                ? parseTopicId(lines.get(1).substring(TOPIC_ID_KEY.length()))
+                : Optional.empty();
+    }
+
     private static Optional<TopicId> parseTopicId(String text) {
         try {
             return Optional.of(TopicId.fromBytes(Base64.getUrlDecoder().decode(text)));

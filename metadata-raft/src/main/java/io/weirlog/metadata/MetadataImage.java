@@ -14,6 +14,8 @@ import io.weirlog.metadata.core.StopCheck;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The cluster's metadata after one entry of its log: immutable, so a request that keeps it sees one consistent
@@ -58,6 +60,13 @@ public final class MetadataImage {
     /// The topics whose names come after `name`, in the order of their names: the next page of a listing.
     public Collection<TopicImage> topicsAfter(String name) {
         return state.topics().byNamesAfter(name);
+    }
+
+    /// The topics that are known to have been deleted (M3). Deletions of long ago are not among them.
+    public Set<TopicId> deletedTopics() {
+        return state.topics().deleted().stream()
+                .filter(id -> topic(id).isEmpty())
+                .collect(Collectors.toSet());
     }
 
     /// How many partitions all topics have together.

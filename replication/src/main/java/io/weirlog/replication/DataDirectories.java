@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,8 @@ final class DataDirectories {
     private final List<Path> deleted = new ArrayList<>();
     /// The names of directories that the broker should have had at its start, until their logs are open.
     private final Set<String> missing = new HashSet<>();
+    /// As last measured, so that metrics wait for no disk.
+    private final Map<Path, Long> strayBytes = new ConcurrentHashMap<>();
 
     /// @param users partitions that have been placed there and not left: while the directory of a deleted topic
     ///     goes, that of a new one with its name may be there already
@@ -233,6 +236,15 @@ final class DataDirectories {
     /// @return its new place
     Path quarantine(Path directory) throws IOException {
         return StrayDirectories.quarantine(storage, StorageFailures.folderOf(directory), nameOf(directory));
+    }
+
+    /// Waits for the disk.
+    void measureStrays(Path folder) {
+        strayBytes.put(folder, StrayDirectories.sizeBytes(storage, folder));
+    }
+
+    long strayBytes(Path folder) {
+        return strayBytes.getOrDefault(folder, 0L);
     }
 
     private static String nameOf(Path directory) {

@@ -96,13 +96,19 @@ final class KnownWatermarks {
 
         /// An owner whose log was cut meanwhile comes after this, and sees what is to be written. Nothing is
         /// lowered here: the file may tell of more, and only the owner takes that back.
-        synchronized void note(Map<TopicPartition, Supplier<PartitionView>> views) {
-            views.forEach((id, view) ->
-                    watermark(view.get(), path).ifPresent(offset -> known.merge(id, offset, Folder::later)));
-        }
-
-        private static Offset later(Offset one, Offset other) {
-            return one.isAfter(other) ? one : other;
+        ///
+        /// @return whether a watermark has risen
+        synchronized boolean note(Map<TopicPartition, Supplier<PartitionView>> views) {
+            var hasRisen = false;
+            for (var view : views.entrySet()) {
+                var before = get(view.getKey());
+                var now = watermark(view.getValue().get(), path).filter(offset -> !offset.isBefore(before));
+                if (now.isPresent()) {
+                    known.put(view.getKey(), now.get());
+                    hasRisen |= now.get().isAfter(before);
+                }
+            }
+            return hasRisen;
         }
 
         private synchronized Map<TopicPartition, Offset> copy() {
@@ -199,10 +205,13 @@ final class KnownWatermarks {
     }
 
     /// Notes where the partitions of a data directory are now. Those that serve nobody stay as they were noted.
-    void write(Path path, Map<TopicPartition, Supplier<PartitionView>> views) throws IOException {
+    ///
+    /// @return whether a watermark has risen
+    boolean write(Path path, Map<TopicPartition, Supplier<PartitionView>> views) throws IOException {
         var folder = of(path);
-        folder.note(views);
+        var hasRisen = folder.note(views);
         folder.write();
+        return hasRisen;
     }
 
     /// The view first, then the log: if the log is cut in between, what is noted is within it all the same.

@@ -21,6 +21,9 @@ record PartitionFolders(List<String> inUse, List<String> deleted, List<String> f
     /// See [FailedSyncs].
     static final Pattern FAILED_SYNCS = Pattern.compile("failed-syncs\\.([0-9]{1,9})");
 
+    /// See [Generations].
+    static final Pattern GENERATION = Pattern.compile("generation\\.([1-9][0-9]{0,17})");
+
     private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");
     /// What an operator has to look at, and what other programs were deleting.
     private static final Pattern OUT_OF_USE = Pattern.compile(".*\\.stray[0-9]*|.*-delete");
@@ -39,6 +42,7 @@ record PartitionFolders(List<String> inUse, List<String> deleted, List<String> f
             }
             if (OWN.contains(name)
                     || FAILED_SYNCS.matcher(name).matches()
+                    || GENERATION.matcher(name).matches()
                     || OUT_OF_USE.matcher(name).matches()) {
                 continue;
             }

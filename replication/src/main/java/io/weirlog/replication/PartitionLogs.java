@@ -3,6 +3,7 @@ package io.weirlog.replication;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
 import io.weirlog.log.CleanerStats;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogCleaner;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -73,9 +75,31 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     /// Deletes what the former life of the node was deleting when it ended.
     void finishDeletions() {
-        for (var directory : directories.deleted()) {
-            threads.find(directory).ifPresent(pool -> pool.execute(() -> finishDeletion(directory)));
+        directories.deleted().forEach(this::finishDeletionLater);
+    }
+
+    /// Goes by the topic id in each directory: another topic may have its name by now (M4).
+    void deleteLeftOver(Set<TopicId> deleted) {
+        for (var directory : directories.partitions()) {
+            try {
+                if (PartitionIdentity.topicIdIn(storage, directory)
+                        .filter(deleted::contains)
+                        .isPresent()) {
+                    var aside = DeletedDirectory.of(directory);
+                    storage.rename(directory, aside);
+                    directories.left(directory);
+                    LOG.info("{} is deleted: its topic was deleted while this broker was away", directory);
+                    storage.syncDirectory(StorageFailures.folderOf(directory));
+                    finishDeletionLater(aside);
+                }
+            } catch (IOException e) {
+                LOG.warn("{} is kept, although its topic may have been deleted", directory, e);
+            }
         }
+    }
+
+    private void finishDeletionLater(Path directory) {
+        threads.find(directory).ifPresent(pool -> pool.execute(() -> finishDeletion(directory)));
     }
 
     private void finishDeletion(Path directory) {

@@ -60,6 +60,7 @@ public final class Partitions implements AutoCloseable {
     private final DirectoryFailures failures;
     private final FailedSyncs failedSyncs;
     private final KnownWatermarks watermarks;
+    private final Generations generations;
     private final PartitionLogs logs;
     private final LogDisposal disposal;
     /// Runs the streams to and from other brokers.
@@ -119,6 +120,7 @@ public final class Partitions implements AutoCloseable {
         this.watermarks = KnownWatermarks.read(storage, directories);
         this.hosted = new HostedPartitions(config, clock, execution, failure::complete);
         this.failures = new DirectoryFailures(directories, hosted.all(), clock::wallMillis, failure::complete);
+        this.generations = new Generations(storage, directories, failures::failed);
         this.syncer = LogSyncer.of(storage, directories.online(), config.sync(), execution, clock::nanoTime);
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
         this.logs = new PartitionLogs(
@@ -150,7 +152,9 @@ public final class Partitions implements AutoCloseable {
                 new FollowerStream.Threads(streamers::executeSoon, streamers, transport.timer(ticks)),
                 clock::nanoTime);
         this.periodic = new PeriodicTasks(
-                janitor, ticks, new PeriodicTasks.Parts(hosted, directories, failures, services, followers));
+                janitor,
+                ticks,
+                new PeriodicTasks.Parts(hosted, directories, failures, services, followers, generations));
         periodic.start(config, execution, this::reportRecovery);
         logs.finishDeletions();
     }
@@ -208,6 +212,14 @@ public final class Partitions implements AutoCloseable {
         logs.open(host, placement);
     }
 
+    /// Deletes the logs of topics that were deleted while this broker was away. For the time before
+    /// [#quarantineUnexpected].
+    public void deleteLeftOver(Set<TopicId> deleted) {
+        if (!deleted.isEmpty()) {
+            logs.deleteLeftOver(deleted);
+        }
+    }
+
     /// Puts aside the directories of partitions that are not in `expected` (by display name), for an operator to
     /// look at. Expected ones that are not there count as lost ([Shortfall]). For the time before the first
     /// partition is assigned.
@@ -245,9 +257,19 @@ public final class Partitions implements AutoCloseable {
         return failedSyncs.pageCacheId(bootId);
     }
 
+    /// The generations of the data directories.
+    public Generations generations() {
+        return generations;
+    }
+
     /// The data directories, with the reason of those that are out of service.
     public Map<Path, Optional<String>> dataDirectories() {
         return directories.states();
+    }
+
+    /// The size of a data directory's stray directories, as of its last checkpoint of the watermarks.
+    public long strayBytes(Path folder) {
+        return directories.strayBytes(folder);
     }
 
     /// When each of those that failed in this life of the broker did so, since 1970.

@@ -29,6 +29,7 @@ final class PeriodicTasks {
     private final DirectoryFailures failures;
     private final HostServices services;
     private final FollowerStreams followers;
+    private final Generations generations;
 
     /// The objects that the tasks work on.
     record Parts(
@@ -36,7 +37,8 @@ final class PeriodicTasks {
             DataDirectories directories,
             DirectoryFailures failures,
             HostServices services,
-            FollowerStreams followers) {}
+            FollowerStreams followers,
+            Generations generations) {}
 
     /// The logs also use `janitor`, and the streams `ticks`. [#stop] ends their tasks too.
     PeriodicTasks(Execution.Timer janitor, Execution.Timer ticks, Parts parts) {
@@ -47,6 +49,7 @@ final class PeriodicTasks {
         this.failures = parts.failures();
         this.services = parts.services();
         this.followers = parts.followers();
+        this.generations = parts.generations();
     }
 
     /// @param reportRecovery logs the progress of recovery, on the janitor's thread
@@ -56,7 +59,10 @@ final class PeriodicTasks {
             // Each by itself: others must not wait for a disk that gives no answer.
             var timer = execution.timer();
             noting.add(timer);
-            timer.every(config.watermarkCheckpointInterval().toMillis(), () -> noteWatermarks(folder));
+            timer.every(config.watermarkCheckpointInterval().toMillis(), () -> {
+                noteWatermarks(folder);
+                directories.measureStrays(folder);
+            });
         }
         janitor.every(TICK_MILLIS, reportRecovery);
         ticks.every(TICK_MILLIS, () -> hosted.tick(services::nowMillis));
@@ -82,7 +88,7 @@ final class PeriodicTasks {
         try {
             Map<TopicPartition, Supplier<PartitionView>> views = new HashMap<>();
             hosted.all().forEach(host -> views.put(host.assignment().id(), host::view));
-            services.watermarks().write(folder, views);
+            generations.checkpointed(folder, services.watermarks().write(folder, views));
         } catch (IOException e) {
             // Its timer's thread is interrupted when all is being closed; then they are noted once more.
             if (!hosted.isClosing()) {

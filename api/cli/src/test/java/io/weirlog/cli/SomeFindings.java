@@ -47,7 +47,7 @@ final class SomeFindings {
     }
 
     private static Stream<Finding> cluster(String topic, PartitionName partition) {
-        var room = new Vitals.Room("/data", 1, 100, 2, Map.of(topic, 9L));
+        var room = new Vitals.Room("/data", 1, 100, 2, Map.of(topic, 9L), 0);
         return Stream.of(
                 new ClusterFinding.NoActiveController(),
                 new ClusterFinding.SilentControllers(List.of(1), 3),

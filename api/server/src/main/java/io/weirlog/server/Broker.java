@@ -63,6 +63,7 @@ public final class Broker implements MetadataListener {
     @Override
     public void onSnapshot(MetadataImage image) {
         if (!strayChecked) {
+            partitions.deleteLeftOver(image.deletedTopics());
             quarantineStrays(image);
             strayChecked = true;
         }
@@ -76,7 +77,7 @@ public final class Broker implements MetadataListener {
         for (var event : events) {
             switch (event) {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());
-                case MetadataEvent.TopicDeleted deleted -> delete(deleted);
+                case MetadataEvent.TopicDeleted deleted -> delete(deleted.id());
                 case MetadataEvent.PartitionChanged changed ->
                     image.topic(changed.topicId())
                             .ifPresent(topic ->
@@ -84,6 +85,8 @@ public final class Broker implements MetadataListener {
                 case MetadataEvent.ProducerIdsAllocated(var next) ->
                     LOG.debug("producer ids are given out up to {}", next);
                 case MetadataEvent.BrokerChanged(var broker) -> standingChanged(image, broker.id());
+                case MetadataEvent.GenerationsChanged(var broker, var generations) ->
+                    LOG.debug("the directories of broker {} have the generations {}", broker, generations);
                 case MetadataEvent.BrokerUnregistered(var id) -> LOG.debug("broker {} unregistered", id);
                 case MetadataEvent.BrokerRegistered(var broker) -> standingChanged(image, broker.id());
                 case MetadataEvent.PartitionsCreated created -> assign(image, created.topicId());
@@ -103,11 +106,18 @@ public final class Broker implements MetadataListener {
     /// broker was taken from it.
     private void letGo(MetadataImage image) {
         var hosted = partitions.ids();
+        var deleted = image.deletedTopics();
         hosted.stream()
                 .map(TopicPartition::topicId)
                 .distinct()
                 .filter(topic -> image.topic(topic).isEmpty())
-                .forEach(this::setAside);
+                .forEach(topic -> {
+                    if (deleted.contains(topic)) {
+                        delete(topic);
+                    } else {
+                        setAside(topic);
+                    }
+                });
         hosted.stream()
                 .filter(id -> image.partition(id)
                         .filter(partition -> !partition.replicas().contains(self))
@@ -205,9 +215,9 @@ public final class Broker implements MetadataListener {
                 topicSettings.logConfig());
     }
 
-    private void delete(MetadataEvent.TopicDeleted deleted) {
-        settings.forget(deleted.id());
-        partitions.deleteTopic(deleted.id());
+    private void delete(TopicId topic) {
+        settings.forget(topic);
+        partitions.deleteTopic(topic);
     }
 
     /// Waits until this broker has followed the metadata up to `metadataIndex`, and its own partitions of these topics

@@ -105,6 +105,47 @@ class BrokerSnapshotTest {
         }
     }
 
+    private static MetadataState afterDeletion() {
+        return image(ledBy(SELF, MOVED, 0))
+                .state()
+                .evolve(new MetadataEvent.FeatureLevelFinalized(3))
+                .evolve(new MetadataEvent.TopicDeleted(TOPIC, "orders"));
+    }
+
+    @Test
+    void aTopicThatTheSnapshotKnowsAsDeletedIsDeleted() throws Exception {
+        try (var partitions = open()) {
+            var broker = new Broker(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
+            broker.onSnapshot(image(ledBy(SELF, MOVED, 0)));
+            assertTrue(partitions.awaitOpen(List.of(MOVED), 20_000));
+            broker.onSnapshot(MetadataImage.of(afterDeletion()));
+            await(() -> directories().isEmpty());
+        }
+    }
+
+    @Test
+    void aTopicThatWasDeletedWhileTheBrokerWasStoppedIsDeletedAlsoIfItsNameIsUsedAgain() throws Exception {
+        try (var partitions = open()) {
+            new Broker(SELF, partitions, Duration.ofDays(1))
+                    .onSnapshot(image(ledBy(SELF, MOVED, 0), ledBy(SELF, KEPT, 0)));
+            assertTrue(partitions.awaitOpen(List.of(MOVED, KEPT), 20_000));
+        }
+        var successor = new TopicPartition(new TopicId(new UUID(1, 3)), 0);
+        var topic = new TopicImage("orders", successor.topicId(), List.of(ledBy(SELF, successor, 0)), Map.of());
+        try (var partitions = open()) {
+            new Broker(SELF, partitions, Duration.ofDays(1))
+                    .onSnapshot(MetadataImage.of(afterDeletion().evolve(new MetadataEvent.TopicCreated(topic))));
+            assertTrue(partitions.awaitOpen(List.of(successor), 20_000));
+            assertTrue(partitions.view(successor).orElseThrow() instanceof PartitionView.Leading);
+            await(() -> directories().equals(List.of("orders-0")));
+        }
+    }
+
+    private List<String> directories() throws java.io.IOException {
+        return new FileStorage()
+                .list(folder).stream().filter(name -> name.startsWith("orders")).toList();
+    }
+
     private long strays() throws java.io.IOException {
         try (var found = Files.list(folder)) {
             return found.filter(path -> path.getFileName().toString().contains(".stray"))

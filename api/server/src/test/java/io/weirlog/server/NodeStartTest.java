@@ -1,12 +1,15 @@
 package io.weirlog.server;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
 import java.io.IOException;
@@ -207,7 +210,13 @@ class NodeStartTest {
         var foreign = dataDir.resolve("partitions").resolve("gone-0");
         Files.createDirectories(foreign);
         Files.writeString(foreign.resolve("precious"), "data");
-        assertStarts();
+        try (var node = NodeSetup.in(dataDir)
+                .with(ConfigKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, "10")
+                .start()) {
+            var notice = "broker 1 keeps 4 B in " + foreign.getParent() + "/*.stray*";
+            await(() -> node.client().admin().health().notices().stream().anyMatch(one -> one.startsWith(notice)));
+            assertEquals(List.of(), node.client().admin().health().problems());
+        }
         assertFalse(Files.exists(foreign));
         assertEquals("data", Files.readString(dataDir.resolve("partitions/gone-0.stray/precious")));
     }

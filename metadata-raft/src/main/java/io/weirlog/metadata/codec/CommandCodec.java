@@ -10,6 +10,7 @@ import io.weirlog.metadata.core.MetadataCommand.AlterIsr;
 import io.weirlog.metadata.core.MetadataCommand.AlterReassignments;
 import io.weirlog.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.weirlog.metadata.core.MetadataCommand.BrokerLife;
+import io.weirlog.metadata.core.MetadataCommand.CancelDrain;
 import io.weirlog.metadata.core.MetadataCommand.CheckState;
 import io.weirlog.metadata.core.MetadataCommand.CreatePartitions;
 import io.weirlog.metadata.core.MetadataCommand.CreateTopic;
@@ -21,6 +22,7 @@ import io.weirlog.metadata.core.MetadataCommand.ElectLeaders;
 import io.weirlog.metadata.core.MetadataCommand.FenceBroker;
 import io.weirlog.metadata.core.MetadataCommand.FenceBrokers;
 import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.core.MetadataCommand.RecordGeneration;
 import io.weirlog.metadata.core.MetadataCommand.RegisterBroker;
 import io.weirlog.metadata.core.MetadataCommand.RegisterController;
 import io.weirlog.metadata.core.MetadataCommand.UnfenceBroker;
@@ -52,6 +54,8 @@ public final class CommandCodec {
                                 .toList()));
             case UnfenceBroker unfence -> record.setUnfenceBroker(life(unfence.brokerId(), unfence.epoch()));
             case DrainBroker drain -> record.setDrainBroker(life(drain.brokerId(), drain.epoch()));
+            case CancelDrain cancel -> record.setCancelDrain(life(cancel.brokerId(), cancel.epoch()));
+            case RecordGeneration generation -> record.setRecordGeneration(GenerationCodec.encoded(generation));
             case UnregisterBroker unregister ->
                 record.setUnregisterBroker(life(unregister.brokerId(), unregister.epoch()));
             case AlterIsr alter -> record.setAlterIsr(IsrCodec.encoded(alter));
@@ -92,6 +96,8 @@ public final class CommandCodec {
             case FENCE_BROKERS -> new FenceBrokers(requestId, lives(record.getFenceBrokers()));
             case UNFENCE_BROKER -> life(requestId, record.getUnfenceBroker(), UnfenceBroker::new);
             case DRAIN_BROKER -> life(requestId, record.getDrainBroker(), DrainBroker::new);
+            case CANCEL_DRAIN -> life(requestId, record.getCancelDrain(), CancelDrain::new);
+            case RECORD_GENERATION -> GenerationCodec.decoded(requestId, record.getRecordGeneration());
             case UNREGISTER_BROKER -> life(requestId, record.getUnregisterBroker(), UnregisterBroker::new);
             case ALTER_ISR -> IsrCodec.decoded(requestId, record.getAlterIsr());
             case ELECT_LEADERS -> PlacementCodec.decoded(requestId, record.getElectLeaders());

@@ -51,6 +51,8 @@ public final class EventCodec {
             case MetadataEvent.BrokerUnregistered(var id) ->
                 record.setBrokerUnregistered(
                         BrokerUnregisteredEventRecord.newBuilder().setBrokerId(id.value()));
+            case MetadataEvent.GenerationsChanged(var broker, var generations) ->
+                record.setGenerationsChanged(GenerationCodec.encoded(broker, generations));
             case MetadataEvent.ProducerIdsAllocated(var next) ->
                 record.setProducerIdsAllocated(
                         ProducerIdsAllocatedEventRecord.newBuilder().setNextProducerId(next));
@@ -83,6 +85,7 @@ public final class EventCodec {
             case BROKER_UNREGISTERED ->
                 new MetadataEvent.BrokerUnregistered(
                         Fields.brokerId(record.getBrokerUnregistered().getBrokerId()));
+            case GENERATIONS_CHANGED -> GenerationCodec.decoded(record.getGenerationsChanged());
             case PRODUCER_IDS_ALLOCATED ->
                 new MetadataEvent.ProducerIdsAllocated(
                         record.getProducerIdsAllocated().getNextProducerId());

@@ -23,7 +23,8 @@ final class NodeCodec {
                 .setIncarnation(Fields.bytes(command.incarnation()))
                 .addAllEndpoints(Fields.endpoints(command.endpoints()))
                 .setFenced(command.fenced())
-                .addAllDirectories(Fields.bytes(command.directories()));
+                .addAllDirectories(Fields.bytes(command.directories()))
+                .addAllGenerations(GenerationCodec.records(command.generations()));
         command.rack().ifPresent(record::setRack);
         command.bootId().ifPresent(id -> record.setBootId(Fields.bytes(id)));
         command.cleanlyStopped().ifPresent(epoch -> record.setCleanlyStoppedEpoch(epoch.value()));
@@ -44,7 +45,8 @@ final class NodeCodec {
                         : Optional.empty(),
                 Fields.uuids(record.getDirectoriesList()),
                 Fields.features(record.hasFeatures(), record.getFeatures()),
-                Fields.uuid(record.hasBootId(), record.getBootId()));
+                Fields.uuid(record.hasBootId(), record.getBootId()),
+                GenerationCodec.generations(record.getGenerationsList()));
     }
 
     static RegisterControllerRecord encoded(RegisterController command) {

@@ -2,6 +2,7 @@ package io.weirlog.metadata.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.InvariantViolation;
+import io.weirlog.common.TopicId;
 import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.core.MetadataEvent;
@@ -91,6 +92,9 @@ public final class SnapshotCodec {
         if (state.featureLevel() != FeatureRange.FIRST_LEVEL) {
             record.setFeatureLevel(state.featureLevel());
         }
+        state.generations()
+                .forEach((broker, generations) -> record.addGenerations(GenerationCodec.encoded(broker, generations)));
+        state.topics().deleted().forEach(id -> record.addDeletedTopics(Fields.bytes(id.value())));
         var access = state.access();
         access.users().forEach(user -> record.addUsers(AccessRecords.record(user)));
         access.tokens().forEach(token -> record.addTokens(AccessRecords.record(token)));
@@ -116,6 +120,9 @@ public final class SnapshotCodec {
         if (record.getNextProducerId() != 0) {
             events.add(new MetadataEvent.ProducerIdsAllocated(record.getNextProducerId()));
         }
+        for (var generations : record.getGenerationsList()) {
+            events.add(GenerationCodec.decoded(generations));
+        }
         addAccess(record, events);
         var answers = new ArrayList<RequestLog.Answer>(record.getAnswersCount());
         for (var answer : record.getAnswersList()) {
@@ -126,7 +133,10 @@ public final class SnapshotCodec {
                     ReplyCodec.reply(answer.getReply()),
                     answer.hasSubject() ? OptionalInt.of(answer.getSubject()) : OptionalInt.empty()));
         }
-        return MetadataState.restore(record.getIndex(), events, answers);
+        var deleted = Fields.uuids(record.getDeletedTopicsList()).stream()
+                .map(TopicId::new)
+                .toList();
+        return MetadataState.restore(record.getIndex(), events, answers).remembering(deleted);
     }
 
     private static void addAccess(SnapshotRecord record, List<MetadataEvent> events) throws MalformedRecordException {

@@ -3,6 +3,7 @@ package io.weirlog.metadata.core;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.BrokerImage;
+import io.weirlog.metadata.core.MetadataCommand.CancelDrain;
 import io.weirlog.metadata.core.MetadataCommand.DrainBroker;
 import io.weirlog.metadata.core.MetadataCommand.FenceBroker;
 import io.weirlog.metadata.core.MetadataCommand.FenceBrokers;
@@ -49,9 +50,11 @@ final class BrokerRules {
         }
         var registered = new MetadataEvent.BrokerRegistered(image);
         var after = state.evolve(registered);
-        var changes = sameLife.isPresent()
-                ? PartitionRules.afterChange(after, image.id(), reason(image))
-                : PartitionRules.afterNewLife(after, image.id(), formerEnd(state, before, command));
+        var changes = new ArrayList<>(
+                sameLife.isPresent()
+                        ? PartitionRules.afterChange(after, image.id(), reason(image))
+                        : PartitionRules.afterNewLife(after, image.id(), formerEnd(state, before, command)));
+        GenerationRules.afterRegistration(state, image).ifPresent(changes::add);
         return decision(registered, changes, reply);
     }
 
@@ -100,6 +103,14 @@ final class BrokerRules {
                 command.brokerId(),
                 command.epoch(),
                 broker -> changed(state, broker, broker.with(broker.fenced(), true), ElectionReason.DRAINING));
+    }
+
+    static Decision cancelDrain(MetadataState state, CancelDrain command) {
+        return guarded(
+                state,
+                command.brokerId(),
+                command.epoch(),
+                broker -> changed(state, broker, broker.with(broker.fenced(), false), reason(broker)));
     }
 
     static Decision unregister(MetadataState state, UnregisterBroker command) {

@@ -47,7 +47,17 @@ public enum Feature {
             "Kafka clients can set the topic configs that Kafka accepts, and a compacted topic can stop being"
                     + " compacted."),
     /// Followers take batches above their own `max.request.bytes`. Those of version 0.2.0 would stop at them.
-    LARGE_BATCHES(3, "Kafka clients can write batches as large as the topic's max.message.bytes.");
+    LARGE_BATCHES(3, "Kafka clients can write batches as large as the topic's max.message.bytes."),
+    /// The metadata keep the generation of each data directory. A broker that registers with a lower one may lack
+    /// acknowledged records (R10).
+    DIRECTORY_GENERATIONS(
+            3, "A broker whose data directory was put back from an older copy catches up before it may lead."),
+    /// The cancel of a drain is a command of its own, which leaves a fenced broker fenced.
+    DRAINS_ARE_CANCELLED_IN_THE_LOG(
+            3, "The cancel of a silent broker's drain still holds after another controller has become active."),
+    /// The metadata keep the ids of the topics that were deleted last (M3).
+    DELETED_TOPICS_ARE_REMEMBERED(
+            3, "A broker that was away when a topic was deleted deletes the topic's logs when it returns.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

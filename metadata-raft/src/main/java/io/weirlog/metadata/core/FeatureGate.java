@@ -6,6 +6,7 @@ import io.weirlog.metadata.core.MetadataCommand.AlterAccess;
 import io.weirlog.metadata.core.MetadataCommand.AlterIsr;
 import io.weirlog.metadata.core.MetadataCommand.AlterReassignments;
 import io.weirlog.metadata.core.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.core.MetadataCommand.CancelDrain;
 import io.weirlog.metadata.core.MetadataCommand.CheckState;
 import io.weirlog.metadata.core.MetadataCommand.CreatePartitions;
 import io.weirlog.metadata.core.MetadataCommand.CreateTopic;
@@ -17,6 +18,7 @@ import io.weirlog.metadata.core.MetadataCommand.ElectLeaders;
 import io.weirlog.metadata.core.MetadataCommand.FenceBroker;
 import io.weirlog.metadata.core.MetadataCommand.FenceBrokers;
 import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.core.MetadataCommand.RecordGeneration;
 import io.weirlog.metadata.core.MetadataCommand.RegisterBroker;
 import io.weirlog.metadata.core.MetadataCommand.RegisterController;
 import io.weirlog.metadata.core.MetadataCommand.UnfenceBroker;
@@ -47,6 +49,8 @@ public final class FeatureGate {
                     FenceBrokers _,
                     UnfenceBroker _,
                     DrainBroker _,
+                    CancelDrain _,
+                    RecordGeneration _,
                     UnregisterBroker _,
                     AlterIsr _,
                     ElectLeaders _,
@@ -94,6 +98,8 @@ public final class FeatureGate {
                     CheckState _ -> FeatureRange.FIRST_LEVEL;
             case FenceBrokers _ -> 2;
             case AlterAccess _ -> Feature.ACCESS.since();
+            case CancelDrain _ -> Feature.DRAINS_ARE_CANCELLED_IN_THE_LOG.since();
+            case RecordGeneration _ -> Feature.DIRECTORY_GENERATIONS.since();
         };
     }
 

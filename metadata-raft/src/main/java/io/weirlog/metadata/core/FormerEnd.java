@@ -9,7 +9,8 @@ enum FormerEnd {
     CLEAN,
     /// What had not been synced may be gone.
     UNCLEAN,
-    /// Some of the directories it had its logs in are not there any more. Which logs those had is not known here.
+    /// Some of the directories it had its logs in are gone, or are older copies. Which logs those had is not known
+    /// here.
     PARTLY_WIPED,
     /// None of the directories it had its logs in is there any more.
     WIPED;
@@ -22,6 +23,9 @@ enum FormerEnd {
         // A disk that is not there any more took what was on it along, however clean the stop was.
         if (!next.directories().containsAll(before)) {
             return state.has(Feature.SYNCED_REPLICAS_SURVIVE_CRASHES) ? PARTLY_WIPED : UNCLEAN;
+        }
+        if (GenerationRules.hasOlderCopy(state, next)) {
+            return PARTLY_WIPED;
         }
         boolean stoppedCleanly =
                 next.cleanlyStopped().filter(former.epoch()::equals).isPresent();

@@ -32,6 +32,7 @@ public sealed interface MetadataCommand {
     /// @param features the feature levels that it can work at
     /// @param bootId names the page cache that has kept all that the broker wrote: another one after its machine
     ///     went down, or a sync failed; empty if that cannot be told
+    /// @param generations of the directories that could be read, by their ids: see [RecordGeneration]
     record RegisterBroker(
             RequestId requestId,
             BrokerId brokerId,
@@ -42,11 +43,39 @@ public sealed interface MetadataCommand {
             Optional<BrokerEpoch> cleanlyStopped,
             List<UUID> directories,
             FeatureRange features,
-            Optional<UUID> bootId)
+            Optional<UUID> bootId,
+            Map<UUID, Long> generations)
             implements MetadataCommand {
         public RegisterBroker {
             endpoints = Map.copyOf(endpoints);
             directories = List.copyOf(directories);
+            generations = Collections.unmodifiableMap(new TreeMap<>(generations));
+        }
+
+        /// A broker that reports no generations.
+        public RegisterBroker(
+                RequestId requestId,
+                BrokerId brokerId,
+                UUID incarnation,
+                Optional<String> rack,
+                Map<String, Endpoint> endpoints,
+                boolean fenced,
+                Optional<BrokerEpoch> cleanlyStopped,
+                List<UUID> directories,
+                FeatureRange features,
+                Optional<UUID> bootId) {
+            this(
+                    requestId,
+                    brokerId,
+                    incarnation,
+                    rack,
+                    endpoints,
+                    fenced,
+                    cleanlyStopped,
+                    directories,
+                    features,
+                    bootId,
+                    Map.of());
         }
 
         /// A broker on a machine that does not tell when it was started.
@@ -121,13 +150,21 @@ public sealed interface MetadataCommand {
     /// One life of a broker.
     record BrokerLife(BrokerId id, BrokerEpoch epoch) {}
 
-    /// Puts a broker into service, or back into it: also the way to call off a drain.
+    /// Puts a broker into service, or back into it. This ends a drain too.
     record UnfenceBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
     /// Begins a controlled shutdown: the broker's leaderships move where another in-sync replica can take over,
     /// at once or as soon as one can. It stays in sync until it is fenced, so that nothing is acknowledged by
     /// fewer replicas than need be.
     record DrainBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
+
+    /// Ends a drain. A fenced broker stays fenced until the active controller has heard from it.
+    record CancelDrain(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
+
+    /// Records a generation that one of a broker's directories has stored durably. A later life that registers the
+    /// directory with a lower one has an older copy of it (R10). A recorded generation is never lowered.
+    record RecordGeneration(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch, UUID directory, long generation)
+            implements MetadataCommand {}
 
     /// Forgets a fenced broker that holds no replicas.
     record UnregisterBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}

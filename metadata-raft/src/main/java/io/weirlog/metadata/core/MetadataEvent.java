@@ -10,6 +10,7 @@ import io.weirlog.metadata.access.AccessEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.pcollections.TreePMap;
 
 /// One change of the metadata. Events carry whole new values: the state evolves by them alone, here and
@@ -40,6 +41,13 @@ public sealed interface MetadataEvent {
     record BrokerChanged(BrokerImage broker) implements MetadataEvent {}
 
     record BrokerUnregistered(BrokerId id) implements MetadataEvent {}
+
+    /// @param generations all that are recorded for the broker, by the ids of its directories
+    record GenerationsChanged(BrokerId broker, Map<UUID, Long> generations) implements MetadataEvent {
+        public GenerationsChanged {
+            generations = TreePMap.from(generations);
+        }
+    }
 
     /// @param next the lowest producer id that is still free
     record ProducerIdsAllocated(long next) implements MetadataEvent {}

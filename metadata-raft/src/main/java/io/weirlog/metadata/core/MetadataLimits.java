@@ -9,6 +9,9 @@ public final class MetadataLimits {
 
     public static final int PARTITIONS_PER_TOPIC_MAX = 10_000;
     public static final int PARTITIONS_PER_CLUSTER_MAX = 200_000;
+    /// A broker that misses more deletions than this keeps the logs of the oldest as strays.
+    public static final int DELETED_TOPICS_MAX = 10_000;
+
     public static final int REPLICAS_PER_PARTITION_MAX = 15;
     public static final int BROKERS_MAX = 1_000;
     public static final int DIRECTORIES_PER_BROKER_MAX = 64;

@@ -38,6 +38,8 @@ public final class MetadataMachine {
             case MetadataCommand.FenceBrokers fence -> BrokerRules.fenceTogether(state, fence);
             case MetadataCommand.UnfenceBroker unfence -> BrokerRules.unfence(state, unfence);
             case MetadataCommand.DrainBroker drain -> BrokerRules.drain(state, drain);
+            case MetadataCommand.CancelDrain cancel -> BrokerRules.cancelDrain(state, cancel);
+            case MetadataCommand.RecordGeneration record -> GenerationRules.record(state, record);
             case MetadataCommand.UnregisterBroker unregister -> BrokerRules.unregister(state, unregister);
             case MetadataCommand.AlterIsr alter -> IsrRules.alter(state, alter);
             case MetadataCommand.ElectLeaders elect -> ElectionRules.elect(state, elect);

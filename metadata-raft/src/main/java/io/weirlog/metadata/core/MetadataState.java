@@ -2,13 +2,16 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Invariant;
+import io.weirlog.common.TopicId;
 import io.weirlog.metadata.BrokerImage;
 import io.weirlog.metadata.ControllerImage;
 import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.access.AccessImage;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.UUID;
 import org.pcollections.TreePMap;
 
 /// All that the metadata machine knows. Immutable: a change shares almost everything with the state before it,
@@ -27,20 +30,30 @@ public final class MetadataState {
     private record Nodes(
             TreePMap<BrokerId, BrokerImage> brokers,
             TreePMap<BrokerId, ControllerImage> controllers,
-            int featureLevel) {
-        static final Nodes NONE = new Nodes(TreePMap.empty(), TreePMap.empty(), FeatureRange.FIRST_LEVEL);
+            int featureLevel,
+            TreePMap<BrokerId, Map<UUID, Long>> generations) {
+        static final Nodes NONE =
+                new Nodes(TreePMap.empty(), TreePMap.empty(), FeatureRange.FIRST_LEVEL, TreePMap.empty());
+
+        Nodes withGenerations(BrokerId broker, Map<UUID, Long> changed) {
+            return new Nodes(
+                    brokers,
+                    controllers,
+                    featureLevel,
+                    changed.isEmpty() ? generations.minus(broker) : generations.plus(broker, changed));
+        }
 
         Nodes withBrokers(TreePMap<BrokerId, BrokerImage> changed) {
-            return new Nodes(changed, controllers, featureLevel);
+            return new Nodes(changed, controllers, featureLevel, generations);
         }
 
         Nodes withControllers(TreePMap<BrokerId, ControllerImage> changed) {
-            return new Nodes(brokers, changed, featureLevel);
+            return new Nodes(brokers, changed, featureLevel, generations);
         }
 
         Nodes withFeatureLevel(int level) {
             Invariant.check(level > featureLevel, "feature level %s after %s", level, featureLevel);
-            return new Nodes(brokers, controllers, level);
+            return new Nodes(brokers, controllers, level, generations);
         }
     }
 
@@ -85,6 +98,16 @@ public final class MetadataState {
     /// The members of the metadata quorum that made themselves known, in the order of their ids.
     public TreePMap<BrokerId, ControllerImage> controllers() {
         return nodes.controllers();
+    }
+
+    /// The recorded generations of each broker's directories, in the order of the brokers' and the directories' ids.
+    public TreePMap<BrokerId, Map<UUID, Long>> generations() {
+        return nodes.generations();
+    }
+
+    /// The recorded generations of a broker's directories, by their ids.
+    public Map<UUID, Long> generations(BrokerId broker) {
+        return nodes.generations().getOrDefault(broker, Map.of());
     }
 
     /// The feature level that the cluster works at.
@@ -136,7 +159,7 @@ public final class MetadataState {
     public MetadataState evolve(MetadataEvent event) {
         return switch (event) {
             case MetadataEvent.TopicCreated(var topic) -> with(topics.plus(topic));
-            case MetadataEvent.TopicDeleted deleted -> with(topics.minus(deleted.id()));
+            case MetadataEvent.TopicDeleted deleted -> without(deleted.id());
             case MetadataEvent.PartitionsCreated created -> with(topics.grown(created.topicId(), created.added()));
             case MetadataEvent.TopicConfigsChanged changed ->
                 with(topics.configured(changed.topicId(), changed.configs()));
@@ -144,7 +167,8 @@ public final class MetadataState {
             case MetadataEvent.BrokerRegistered(var broker) -> with(broker);
             case MetadataEvent.BrokerChanged(var broker) -> with(broker);
             case MetadataEvent.BrokerUnregistered(var id) ->
-                with(nodes.withBrokers(brokers().minus(id)));
+                with(nodes.withBrokers(brokers().minus(id)).withGenerations(id, Map.of()));
+            case MetadataEvent.GenerationsChanged(var id, var changed) -> with(nodes.withGenerations(id, changed));
             case MetadataEvent.ControllerRegistered(var controller) ->
                 with(nodes.withControllers(controllers().plus(controller.id(), controller)));
             case MetadataEvent.ControllerUnregistered(var id) ->
@@ -154,6 +178,16 @@ public final class MetadataState {
             case MetadataEvent.AccessChanged(var change) ->
                 new MetadataState(index, nodes, topics, nextProducerId, access.evolve(change), requests);
         };
+    }
+
+    private MetadataState without(TopicId deleted) {
+        var rest = with(topics.minus(deleted));
+        return has(Feature.DELETED_TOPICS_ARE_REMEMBERED) ? rest.remembering(List.of(deleted)) : rest;
+    }
+
+    /// This state with more ids of deleted topics, oldest first: see [TopicTable#deleted].
+    public MetadataState remembering(List<TopicId> deleted) {
+        return with(topics.remembering(deleted));
     }
 
     private MetadataState withNextProducerId(long next) {

@@ -43,6 +43,9 @@ final class RequestSubject {
                                 .toList();
             case MetadataCommand.UnfenceBroker unfence -> "unfence broker " + unfence.brokerId();
             case MetadataCommand.DrainBroker drain -> "drain broker " + drain.brokerId();
+            // A retry may come after the upgrade that changed which of the two commands cancels a drain.
+            case MetadataCommand.CancelDrain cancel -> "unfence broker " + cancel.brokerId();
+            case MetadataCommand.RecordGeneration record -> "generation of broker " + record.brokerId();
             case MetadataCommand.UnregisterBroker unregister -> "unregister broker " + unregister.brokerId();
             case MetadataCommand.AllocateProducerIds allocate -> "producer ids for " + allocate.brokerId();
             case MetadataCommand.RegisterController register -> "register controller " + register.controllerId();

@@ -16,29 +16,33 @@ import java.util.stream.Stream;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePVector;
 
 /// All topics, to be found by id, by name, and by what metrics make of the name. Immutable.
 public final class TopicTable {
-    static final TopicTable EMPTY =
-            new TopicTable(HashTreePMap.empty(), TreePMap.empty(), HashTreePMap.empty(), BrokerLoads.EMPTY, 0);
+    static final TopicTable EMPTY = new TopicTable(
+            HashTreePMap.empty(), TreePMap.empty(), HashTreePMap.empty(), BrokerLoads.EMPTY, 0, TreePVector.empty());
 
     private final HashPMap<TopicId, TopicImage> topics;
     private final TreePMap<String, TopicId> ids;
     private final HashPMap<String, String> namesByCollisionKey;
     private final BrokerLoads loads;
     private final int partitionCount;
+    private final TreePVector<TopicId> deleted;
 
     private TopicTable(
             HashPMap<TopicId, TopicImage> topics,
             TreePMap<String, TopicId> ids,
             HashPMap<String, String> namesByCollisionKey,
             BrokerLoads loads,
-            int partitionCount) {
+            int partitionCount,
+            TreePVector<TopicId> deleted) {
         this.topics = topics;
         this.ids = ids;
         this.namesByCollisionKey = namesByCollisionKey;
         this.loads = loads;
         this.partitionCount = partitionCount;
+        this.deleted = deleted;
     }
 
     public Optional<TopicImage> byId(TopicId id) {
@@ -87,7 +91,8 @@ public final class TopicTable {
                 ids.plus(topic.name(), topic.id()),
                 namesByCollisionKey.plus(TopicNames.collisionKey(topic.name()), topic.name()),
                 loads.plus(topic.partitions()),
-                partitionCount + topic.partitions().size());
+                partitionCount + topic.partitions().size(),
+                deleted);
     }
 
     TopicTable minus(TopicId id) {
@@ -97,7 +102,21 @@ public final class TopicTable {
                 ids.minus(topic.name()),
                 namesByCollisionKey.minus(TopicNames.collisionKey(topic.name())),
                 loads.minus(topic.partitions()),
-                partitionCount - topic.partitions().size());
+                partitionCount - topic.partitions().size(),
+                deleted);
+    }
+
+    /// The ids of the topics that were deleted last, oldest first: at most [MetadataLimits#DELETED_TOPICS_MAX].
+    public List<TopicId> deleted() {
+        return deleted;
+    }
+
+    TopicTable remembering(List<TopicId> more) {
+        var kept = deleted.plusAll(more);
+        while (kept.size() > MetadataLimits.DELETED_TOPICS_MAX) {
+            kept = kept.minus(0);
+        }
+        return new TopicTable(topics, ids, namesByCollisionKey, loads, partitionCount, kept);
     }
 
     TopicTable with(TopicId id, PartitionImage changed) {
@@ -143,7 +162,7 @@ public final class TopicTable {
     }
 
     private TopicTable with(TopicImage topic, BrokerLoads changedLoads, int count) {
-        return new TopicTable(topics.plus(topic.id(), topic), ids, namesByCollisionKey, changedLoads, count);
+        return new TopicTable(topics.plus(topic.id(), topic), ids, namesByCollisionKey, changedLoads, count, deleted);
     }
 
     TopicImage existing(TopicId id) {

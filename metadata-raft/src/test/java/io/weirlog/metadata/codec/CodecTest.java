@@ -127,6 +127,12 @@ class CodecTest {
                         Map.of(new TopicPartition(TOPIC, 2), new BrokerId(3))),
                 "0a1000000000000000010000000000000002" + "521e0a140a100000000000000003000000000000000410021001"
                         + "1a0408001003");
+        golden.put(
+                new MetadataCommand.CancelDrain(REQUEST, new BrokerId(300), new BrokerEpoch(9)),
+                REQUEST_HEX + "c20105" + "08ac021009");
+        golden.put(
+                new MetadataCommand.RecordGeneration(REQUEST, new BrokerId(300), new BrokerEpoch(9), INCARNATION, 7),
+                REQUEST_HEX + "ba011b" + "08ac021009" + "1a14" + "0a1000000000000000050000000000000006" + "1007");
         putTopicCommands(golden);
         putNodeCommands(golden);
         AccessExamples.requests()

@@ -59,6 +59,7 @@ class EventCodecTest {
                 new MetadataEvent.BrokerRegistered(BROKER),
                 new MetadataEvent.BrokerChanged(BROKER.with(false, false)),
                 new MetadataEvent.BrokerUnregistered(new BrokerId(3)),
+                new MetadataEvent.GenerationsChanged(new BrokerId(3), Map.of(new UUID(8, 9), 10L)),
                 new MetadataEvent.PartitionsCreated(TOPIC, "topic", List.of(PARTITION)),
                 new MetadataEvent.TopicConfigsChanged(TOPIC, "topic", Map.of("retention.ms", "2")),
                 new MetadataEvent.ControllerRegistered(new ControllerImage(

@@ -19,6 +19,7 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.Snapshot;
+import io.weirlog.server.explain.StrayNotices;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.internal.BrokerObservations;
 import io.weirlog.server.internal.Controllers;
@@ -172,6 +173,7 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
         var answer = CheckHealthResponse.newBuilder()
                 .addAllProblems(ClusterHealth.problems(snapshot, Instant.now()))
                 .addAllNotices(notices)
+                .addAllNotices(StrayNotices.of(snapshot))
                 .setMetadataIndex(snapshot.image().index());
         snapshot.voters().flatMap(Voters::problem).ifPresent(answer::addProblems);
         return answer.build();
@@ -251,11 +253,17 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
         propose(
                 request.getRequestId(),
                 id -> request.getCancel()
-                        ? new MetadataCommand.UnfenceBroker(id, broker.get().id(), epoch)
+                        ? cancelOfDrain(id, broker.get())
                         : new MetadataCommand.DrainBroker(id, broker.get().id(), epoch),
                 index ->
                         DrainBrokerResponse.newBuilder().setMetadataIndex(index).build(),
                 response);
+    }
+
+    private MetadataCommand cancelOfDrain(RequestId id, BrokerImage broker) {
+        return Feature.DRAINS_ARE_CANCELLED_IN_THE_LOG.isIn(topics.image().featureLevel())
+                ? new MetadataCommand.CancelDrain(id, broker.id(), broker.epoch())
+                : new MetadataCommand.UnfenceBroker(id, broker.id(), broker.epoch());
     }
 
     @Override

@@ -137,6 +137,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.ProducerIdsAllocated _,
                     MetadataEvent.BrokerChanged _,
                     MetadataEvent.BrokerUnregistered _,
+                    MetadataEvent.GenerationsChanged _,
                     MetadataEvent.BrokerRegistered _,
                     MetadataEvent.TopicConfigsChanged _,
                     MetadataEvent.ControllerRegistered _,

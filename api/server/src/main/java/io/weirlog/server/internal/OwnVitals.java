@@ -71,7 +71,8 @@ final class OwnVitals {
                         (long) usableBytes,
                         (long) totalBytes,
                         hours,
-                        usableBytes < ROOMY * totalBytes || hours < HOURS_MIN ? largestTopics(directory) : Map.of()));
+                        usableBytes < ROOMY * totalBytes || hours < HOURS_MIN ? largestTopics(directory) : Map.of(),
+                        (long) value("weirlog.data.directory.stray.bytes", 0, "directory", directory)));
             }
         }
         return rooms;

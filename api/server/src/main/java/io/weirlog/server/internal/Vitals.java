@@ -22,8 +22,14 @@ public record Vitals(
 
     /// @param hoursToFull infinite if the disk does not fill
     /// @param largestTopics with their bytes there; empty while there is much room
+    /// @param strayBytes the size of the partition directories that were put aside
     public record Room(
-            String directory, long usableBytes, long totalBytes, double hoursToFull, Map<String, Long> largestTopics) {
+            String directory,
+            long usableBytes,
+            long totalBytes,
+            double hoursToFull,
+            Map<String, Long> largestTopics,
+            long strayBytes) {
         public Room {
             largestTopics = Map.copyOf(largestTopics);
         }
@@ -56,7 +62,8 @@ public record Vitals(
                                 room.getUsableBytes(),
                                 room.getTotalBytes(),
                                 room.getHoursToFull(),
-                                room.getLargestTopicsMap()))
+                                room.getLargestTopicsMap(),
+                                room.getStrayBytes()))
                         .toList());
     }
 
@@ -73,7 +80,8 @@ public record Vitals(
                 .setUsableBytes(room.usableBytes())
                 .setTotalBytes(room.totalBytes())
                 .setHoursToFull(room.hoursToFull())
-                .putAllLargestTopics(room.largestTopics()));
+                .putAllLargestTopics(room.largestTopics())
+                .setStrayBytes(room.strayBytes()));
         return message.build();
     }
 }

@@ -66,6 +66,10 @@ final class BrokerMeters implements AutoCloseable {
                 "What the data directory's file system has left for the node",
                 folder,
                 FileStore::getUsableSpace);
+        meters.add(Gauge.builder("weirlog.data.directory.stray.bytes", partitions, held -> held.strayBytes(folder))
+                .description("The size of the partition directories that were put aside as *.stray")
+                .tag("directory", folder.toString())
+                .register(registry));
         disk("total", "How large the data directory's file system is", folder, FileStore::getTotalSpace);
     }
 

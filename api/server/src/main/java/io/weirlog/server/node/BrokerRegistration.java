@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// @param incarnation names this life
 /// @param listeners where the broker is reached, by the names of its listeners
 /// @param directories the ids of its data directories that can be used
+/// @param generations that those directories had at the start, by their ids
 /// @param pageCache see [io.weirlog.replication.Partitions#pageCacheId]; empty where the machine does not name its
 ///     runs
 /// @param stopping at 0 once the node stops, which ends the waiting
@@ -37,6 +38,7 @@ record BrokerRegistration(
         UUID incarnation,
         Map<String, Endpoint> listeners,
         List<UUID> directories,
+        Map<UUID, Long> generations,
         Optional<UUID> pageCache,
         CountDownLatch stopping) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistration.class);
@@ -92,7 +94,8 @@ record BrokerRegistration(
                     cleanlyStopped,
                     directories,
                     FeatureRange.SUPPORTED,
-                    pageCache);
+                    pageCache,
+                    generations);
             try {
                 return client.propose(command).join();
             } catch (CompletionException e) {

@@ -2,6 +2,7 @@ package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.replication.DataDirectory;
 import io.weirlog.replication.Partitions;
@@ -13,12 +14,14 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.internal.NodeIdentity;
 import io.weirlog.server.replication.BrokerTransport;
+import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
 import io.weirlog.server.replication.StreamThreads;
 import io.weirlog.wire.BufferSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -34,9 +37,13 @@ final class BrokerStorage implements AutoCloseable {
     private final BufferSource buffers = new PooledBuffers();
     private final StreamThreads streamThreads = parts.opened(new StreamThreads());
     private final Partitions partitions;
+    private final BrokerId self;
+    private final NodeMetadata metadata;
 
     BrokerStorage(NodeConfig config, NodeIdentity identity, NodeMetadata metadata, MeterRegistry registry)
             throws NodeStartException {
+        this.self = config.nodeId();
+        this.metadata = metadata;
         var logs = config.logs();
         try {
             folders = parts.opened(DataFolders.open(logs.directories(), config.dataDir(), identity));
@@ -96,6 +103,11 @@ final class BrokerStorage implements AutoCloseable {
         return folders.ids();
     }
 
+    /// The generations that those directories had at the start, by their ids.
+    Map<UUID, Long> generations() {
+        return MetadataGenerations.found(partitions.generations(), folders.idsByPath());
+    }
+
     DiskReserve reserve() {
         return reserve;
     }
@@ -105,9 +117,13 @@ final class BrokerStorage implements AutoCloseable {
         return buffers;
     }
 
-    /// Changes of in-sync sets are proposed under the epoch that this life of the broker was given.
+    /// In-sync sets and generations are proposed under the epoch that this life of the broker was given.
     void registered(BrokerEpoch epoch) {
         isrController.registered(epoch);
+        partitions
+                .generations()
+                .begin(new MetadataGenerations(
+                        self, epoch, folders.idsByPath(), metadata.client(), metadata.feed()::image));
     }
 
     @Override

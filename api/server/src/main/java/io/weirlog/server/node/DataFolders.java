@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,6 +114,12 @@ final class DataFolders implements AutoCloseable {
     /// The ids of those that can be used.
     List<UUID> ids() {
         return opened.stream().map(DataFolder::id).sorted().toList();
+    }
+
+    /// The same by the paths under which the partitions know them.
+    Map<Path, UUID> idsByPath() {
+        return opened.stream()
+                .collect(Collectors.toMap(folder -> DataFolder.partitionsIn(folder.root()), DataFolder::id));
     }
 
     @Override

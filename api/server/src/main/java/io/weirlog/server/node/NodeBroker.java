@@ -236,6 +236,7 @@ final class NodeBroker implements AutoCloseable {
                 incarnation,
                 endpoints,
                 storage.directoryIds(),
+                storage.generations(),
                 BootId.read().map(partitions::pageCacheId),
                 stopping);
     }

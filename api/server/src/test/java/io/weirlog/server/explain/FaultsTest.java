@@ -245,9 +245,9 @@ class FaultsTest {
                 Map.of("batches", 3L),
                 List.of(
                         new Vitals.Room(
-                                "/data/a", 9 * gib, 100 * gib, Double.POSITIVE_INFINITY, Map.of("orders", 40 * gib)),
-                        new Vitals.Room("/data/b", 50 * gib, 100 * gib, 23, Map.of()),
-                        new Vitals.Room("/data/c", 50 * gib, 100 * gib, 25, Map.of())));
+                                "/data/a", 9 * gib, 100 * gib, Double.POSITIVE_INFINITY, Map.of("orders", 40 * gib), 0),
+                        new Vitals.Room("/data/b", 50 * gib, 100 * gib, 23, Map.of(), 0),
+                        new Vitals.Room("/data/c", 50 * gib, 100 * gib, 25, Map.of(), 0)));
         scene.with(vitals).says(TWO, WELL);
         var told = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER).findings().stream()
                 .map(Words::of)

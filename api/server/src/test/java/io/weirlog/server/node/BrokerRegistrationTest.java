@@ -69,6 +69,7 @@ class BrokerRegistrationTest {
                 UUID.randomUUID(),
                 Map.of(Broker.CLIENT_LISTENER, new Endpoint("127.0.0.1", 7171)),
                 List.of(),
+                Map.of(),
                 Optional.empty(),
                 new CountDownLatch(1));
     }

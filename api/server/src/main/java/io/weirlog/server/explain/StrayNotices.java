@@ -1,0 +1,21 @@
+package io.weirlog.server.explain;
+
+import java.util.List;
+
+/// Reports the space that stray directories take. They harm nothing, so they are notices and not problems.
+public final class StrayNotices {
+    private static final int NAMED_MAX = 10;
+
+    private StrayNotices() {}
+
+    /// One sentence for each data directory that has strays.
+    public static List<String> of(Snapshot snapshot) {
+        return snapshot.answers().reports().stream()
+                .flatMap(report -> report.vitals().rooms().stream()
+                        .filter(room -> room.strayBytes() > 0)
+                        .map(room -> "broker %s keeps %s in %s/*.stray*: delete these directories unless you need them"
+                                .formatted(report.broker(), Words.size(room.strayBytes()), room.directory())))
+                .limit(NAMED_MAX)
+                .toList();
+    }
+}

@@ -1,0 +1,55 @@
+package io.weirlog.server.replication;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.MetadataClient;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.MetadataCommand;
+import io.weirlog.metadata.core.RequestId;
+import io.weirlog.replication.Generations;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Records the generations of a broker's data directories in the metadata.
+///
+/// @param epoch of the broker's registration
+/// @param directoryIds by the paths under which the partitions know the directories
+/// @param image returns the newest metadata that this node has
+public record MetadataGenerations(
+        BrokerId self,
+        BrokerEpoch epoch,
+        Map<Path, UUID> directoryIds,
+        MetadataClient metadata,
+        Supplier<MetadataImage> image)
+        implements Generations.Registry {
+    /// The generations for a registration, by the ids of the directories.
+    public static Map<UUID, Long> found(Generations generations, Map<Path, UUID> directoryIds) {
+        return generations.found().entrySet().stream()
+                .collect(Collectors.toMap(entry -> directoryIds.get(entry.getKey()), Map.Entry::getValue));
+    }
+
+    @Override
+    public OptionalLong recorded(Path folder) {
+        var now = image.get();
+        return Feature.DIRECTORY_GENERATIONS.isIn(now.featureLevel())
+                ? OptionalLong.of(now.state().generations(self).getOrDefault(idOf(folder), 0L))
+                : OptionalLong.empty();
+    }
+
+    @Override
+    public CompletableFuture<?> record(Path folder, long generation) {
+        return metadata.propose(new MetadataCommand.RecordGeneration(
+                new RequestId(UUID.randomUUID()), self, epoch, idOf(folder), generation));
+    }
+
+    private UUID idOf(Path folder) {
+        return Objects.requireNonNull(directoryIds.get(folder));
+    }
+}

@@ -1,0 +1,48 @@
+package io.weirlog.metadata.core;
+
+import io.weirlog.metadata.BrokerImage;
+import io.weirlog.metadata.core.MetadataCommand.RecordGeneration;
+import io.weirlog.metadata.core.MetadataCommand.RegisterBroker;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Recognises a data directory that was put back from an older copy (R10).
+///
+/// A broker stores each generation durably before it proposes it. So a directory is never behind the metadata, unless
+/// it has gone back in time. Nothing is recorded below the level of [Feature#DIRECTORY_GENERATIONS].
+final class GenerationRules {
+    private GenerationRules() {}
+
+    static Decision record(MetadataState state, RecordGeneration command) {
+        return BrokerRules.guarded(state, command.brokerId(), command.epoch(), broker -> {
+            if (!broker.directories().contains(command.directory())) {
+                return Decision.reject(
+                        RejectReason.INVALID_BROKER,
+                        "broker %s has not registered the directory %s".formatted(broker.id(), command.directory()));
+            }
+            var reply = new MetadataReply.Done(state.index());
+            var generations = new TreeMap<>(state.generations(broker.id()));
+            if (command.generation() <= generations.getOrDefault(command.directory(), 0L)) {
+                return new Decision(List.of(), reply);
+            }
+            generations.put(command.directory(), command.generation());
+            return new Decision(List.of(new MetadataEvent.GenerationsChanged(broker.id(), generations)), reply);
+        });
+    }
+
+    /// A directory that could not be read reports no generation and serves nothing. The next start checks it.
+    static boolean hasOlderCopy(MetadataState state, RegisterBroker next) {
+        var recorded = state.generations(next.brokerId());
+        return next.generations().entrySet().stream()
+                .anyMatch(stored -> stored.getValue() < recorded.getOrDefault(stored.getKey(), 0L));
+    }
+
+    /// Forgets the generations of directories that the broker no longer has.
+    static Optional<MetadataEvent> afterRegistration(MetadataState state, BrokerImage broker) {
+        var generations = new TreeMap<>(state.generations(broker.id()));
+        return generations.keySet().retainAll(broker.directories())
+                ? Optional.of(new MetadataEvent.GenerationsChanged(broker.id(), generations))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,110 @@
+package io.weirlog.metadata.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.codec.SnapshotCodec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class GenerationRulesTest {
+    private static final BrokerId ONE = new BrokerId(1);
+    private static final UUID DISK = new UUID(5, 1);
+    private static final UUID OTHER_DISK = new UUID(5, 2);
+
+    private final Cluster cluster = new Cluster();
+
+    /// Broker 1 has recorded generation 7, and then all brokers have crashed together.
+    private void crash(int replicas) {
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        start(List.of(DISK), Map.of(DISK, 0L));
+        for (var broker = 2; broker <= replicas; broker++) {
+            cluster.register(broker);
+        }
+        cluster.create("t", replicas, Map.of());
+        cluster.accepted(record(DISK, 7));
+        cluster.accepted(new MetadataCommand.FenceBrokers(
+                Commands.request(),
+                cluster.state().brokers().values().stream()
+                        .map(broker -> new MetadataCommand.BrokerLife(broker.id(), broker.epoch()))
+                        .toList()));
+    }
+
+    private void start(List<UUID> directories, Map<UUID, Long> generations) {
+        cluster.accepted(new MetadataCommand.RegisterBroker(
+                Commands.request(),
+                ONE,
+                new UUID(7, cluster.state().index()),
+                Optional.empty(),
+                Map.of("client", new Endpoint("host", 7171)),
+                false,
+                Optional.empty(),
+                directories,
+                FeatureRange.SUPPORTED,
+                Optional.empty(),
+                generations));
+    }
+
+    private MetadataCommand record(UUID directory, long generation) {
+        return new MetadataCommand.RecordGeneration(Commands.request(), ONE, cluster.epoch(1), directory, generation);
+    }
+
+    @Test
+    void anOlderCopyIsNotElectedAndAnotherReplicaIs() {
+        crash(2);
+        start(List.of(DISK), Map.of(DISK, 6L));
+        assertEquals(Optional.empty(), cluster.partition().leader());
+        cluster.restart(2);
+        assertEquals(List.of(new BrokerId(2)), cluster.partition().inSyncReplicas());
+        assertEquals(Optional.of(new BrokerId(2)), cluster.partition().leader());
+    }
+
+    @Test
+    void theRecordedGenerationOrALaterOneIsTrustedBesideANewDirectory() {
+        crash(2);
+        for (var generation : List.of(7L, 8L)) {
+            start(List.of(DISK, OTHER_DISK), Map.of(DISK, generation, OTHER_DISK, 0L));
+            assertEquals(Optional.of(ONE), cluster.partition().leader());
+        }
+    }
+
+    @Test
+    void anOnlyReplicaLeadsFromAnOlderCopy() {
+        crash(1);
+        start(List.of(DISK), Map.of(DISK, 0L));
+        assertEquals(Optional.of(ONE), cluster.partition().leader());
+    }
+
+    @Test
+    void aGenerationIsNeverLoweredAndOutlivesASnapshot() throws Exception {
+        crash(2);
+        start(List.of(DISK), Map.of(DISK, 2L));
+        assertEquals(List.of(), cluster.accepted(record(DISK, 3)).events());
+        var restored = SnapshotCodec.decode(SnapshotCodec.encode(cluster.state()));
+        assertEquals(Map.of(DISK, 7L), restored.generations(ONE));
+    }
+
+    @Test
+    void onlyRegisteredDirectoriesHaveGenerations() {
+        crash(2);
+        assertEquals(
+                RejectReason.INVALID_BROKER,
+                cluster.rejection(record(OTHER_DISK, 1)).reason());
+        start(List.of(OTHER_DISK), Map.of(OTHER_DISK, 0L));
+        assertEquals(Map.of(), cluster.state().generations());
+    }
+
+    @Test
+    void nothingIsRecordedBelowTheFeatureLevel() {
+        start(List.of(DISK), Map.of(DISK, 0L));
+        assertEquals(
+                RejectReason.UNSUPPORTED_FEATURE_LEVEL,
+                cluster.rejection(record(DISK, 1)).reason());
+    }
+}
