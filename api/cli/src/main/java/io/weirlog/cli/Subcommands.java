@@ -76,7 +76,8 @@ final class Subcommands {
         return new CommandLine(new TransactionCommand())
                 .addSubcommand(new TransactionListCommand(streams))
                 .addSubcommand(new TransactionDescribeCommand(streams))
-                .addSubcommand(new TransactionAbortCommand(streams));
+                .addSubcommand(new TransactionAbortCommand(streams))
+                .addSubcommand(new TransactionDeleteCommand(streams));
     }
 
     private static CommandLine cluster(Streams streams) {

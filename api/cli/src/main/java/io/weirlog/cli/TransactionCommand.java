@@ -5,6 +5,6 @@ import picocli.CommandLine.Command;
 /// `weirlog transaction`: only the place where its commands hang.
 @Command(
         name = "transaction",
-        description = "List, describe and abort transactions.",
+        description = "List, describe and abort transactions, and delete their ids.",
         synopsisSubcommandLabel = "COMMAND")
 final class TransactionCommand {}

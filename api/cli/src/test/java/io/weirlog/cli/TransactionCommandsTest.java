@@ -11,6 +11,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.InitTransactionsRequest;
+import io.weirlog.v1.InitTransactionsResponse;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
@@ -71,13 +72,17 @@ class TransactionCommandsTest {
         return console.out().strip();
     }
 
-    /// Writes one record and ends nothing.
-    private void open(String id) {
-        var producer = TransactionServiceGrpc.newBlockingStub(channel)
+    private InitTransactionsResponse init(String id) {
+        return TransactionServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(30, TimeUnit.SECONDS)
                 .initTransactions(InitTransactionsRequest.newBuilder()
                         .setTransactionalId(id)
                         .build());
+    }
+
+    /// Writes one record and ends nothing.
+    private void open(String id) {
+        var producer = init(id);
         var appended = ProducerServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(30, TimeUnit.SECONDS)
                 .append(AppendRequest.newBuilder()
@@ -112,6 +117,24 @@ class TransactionCommandsTest {
         assertTrue(described.get("state").getAsString().startsWith("abort"), described.toString());
         assertEquals(1, withInput("", "transaction abort forgotten --yes").code(), "none is open any more");
         assertEquals(1, withInput("", "transaction describe nobody").code());
+    }
+
+    @Test
+    void idleIdsAreDeleted() {
+        open("sink-open");
+        for (var id : List.of("sink-1", "sink-2", "sink-3", "other")) {
+            var _ = init(id);
+        }
+        assertEquals(1, withInput("n\n", "transaction delete sink-1").code());
+        assertEquals("deleted the transactional id sink-1", done("transaction delete sink-1 --yes"));
+        assertEquals(1, withInput("", "transaction delete sink-1 --yes").code(), "it is gone");
+        var all = withInput("y\n", "transaction delete --prefix sink-");
+        assertEquals(1, all.code());
+        assertTrue(all.out().contains("deleted 2 transactional ids"), all.out());
+        assertTrue(all.err().contains("'sink-open' has a transaction in progress"), all.err());
+        var left = done("transaction list");
+        assertTrue(left.contains("sink-open") && left.contains("other") && !left.contains("sink-2"), left);
+        done("transaction abort sink-open --yes");
     }
 
     /// `LostMarkerTest` has the transactions that this ends.

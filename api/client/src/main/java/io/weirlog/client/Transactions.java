@@ -4,6 +4,8 @@ import com.google.protobuf.Timestamp;
 import io.grpc.Status;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
+import io.weirlog.v1.DeleteTransactionalIdRequest;
+import io.weirlog.v1.DeleteTransactionalIdResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.ErrorReason;
@@ -112,6 +114,22 @@ public final class Transactions {
                 .setProducerId(producerId)
                 .build();
         calls.call(TransactionServiceGrpc.getAbortTransactionMethod(), request, timeout);
+    }
+
+    /// Forgets a transactional id, as its expiry would. A producer that still uses it must start again.
+    ///
+    /// @throws WeirlogException `UNKNOWN_TRANSACTIONAL_ID`, or `TRANSACTION_IN_PROGRESS`
+    public void delete(String transactionalId) {
+        var request = DeleteTransactionalIdRequest.newBuilder()
+                .setTransactionalId(transactionalId)
+                .build();
+        calls.call(
+                TransactionServiceGrpc.getDeleteTransactionalIdMethod(),
+                request,
+                timeout,
+                problem -> problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID
+                        ? Optional.of(DeleteTransactionalIdResponse.getDefaultInstance())
+                        : Optional.empty());
     }
 
     private static TransactionListing listing(TransactionSummary one) {

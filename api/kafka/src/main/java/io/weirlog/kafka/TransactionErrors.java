@@ -22,13 +22,13 @@ final class TransactionErrors {
             // Clients without that word keep their epoch, and the abort has taken it from them.
             case ABORTED -> words.hasAbortable() ? Errors.TRANSACTION_ABORTABLE : fenced(words);
             case NOT_OPEN, ENDED_OTHERWISE -> Errors.INVALID_TXN_STATE;
-            case ENDING -> Errors.CONCURRENT_TRANSACTIONS;
+            case ENDING, IN_PROGRESS -> Errors.CONCURRENT_TRANSACTIONS;
             case INVALID_TIMEOUT -> Errors.INVALID_TRANSACTION_TIMEOUT;
             case INVALID_ID, INVALID_REQUEST, OTHER_REQUEST -> Errors.INVALID_REQUEST;
             case UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
             case LIMIT_REACHED -> Errors.POLICY_VIOLATION;
             // After this one clients of all versions ask again.
-            case NO_PRODUCER_ID, COORDINATOR_LOADING, BUSY -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
+            case NO_PRODUCER_ID, COORDINATOR_LOADING, BUSY, SHARE_FULL -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
         };
     }
 

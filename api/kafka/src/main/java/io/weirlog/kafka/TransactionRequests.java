@@ -64,7 +64,8 @@ final class TransactionRequests {
                 owner,
                 // The same for each time that it is sent.
                 owner.map(known -> new UUID(known.id(), known.epoch())),
-                END_MILLIS_MAX);
+                END_MILLIS_MAX,
+                context.client().principalName());
         var words = new TransactionErrors.Words(context.version() >= 4, false);
         return calls.ask(request.transactionalId(), init, words).thenApply(reply -> {
             var producer = ((TransactionReply.Initialized) reply).producer();

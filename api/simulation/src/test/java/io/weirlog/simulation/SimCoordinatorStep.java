@@ -39,7 +39,7 @@ abstract class SimCoordinatorStep<T extends TransactionReply> extends SimStep<T>
 
     private static boolean isPassing(RefusalReason reason) {
         return switch (reason) {
-            case ENDING, NO_PRODUCER_ID, BUSY, COORDINATOR_LOADING, UNKNOWN_PARTITION -> true;
+            case ENDING, NO_PRODUCER_ID, BUSY, SHARE_FULL, COORDINATOR_LOADING, UNKNOWN_PARTITION -> true;
             case UNKNOWN_ID,
                     FENCED,
                     NOT_OPEN,
@@ -49,6 +49,7 @@ abstract class SimCoordinatorStep<T extends TransactionReply> extends SimStep<T>
                     INVALID_ID,
                     INVALID_TIMEOUT,
                     INVALID_REQUEST,
+                    IN_PROGRESS,
                     LIMIT_REACHED -> false;
         };
     }

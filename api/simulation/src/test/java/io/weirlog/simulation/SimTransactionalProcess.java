@@ -60,7 +60,8 @@ final class SimTransactionalProcess {
                 owner.timeoutMillis,
                 former,
                 Optional.of(new UUID(random.nextLong(), random.nextLong())),
-                0);
+                0,
+                "ann");
         new SimCoordinatorStep<>(owner, request, TransactionReply.Initialized.class, SimStep.GIVE_UP_MICROS) {
             @Override
             boolean comesAgain() {

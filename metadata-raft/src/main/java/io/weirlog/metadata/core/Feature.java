@@ -37,6 +37,8 @@ public enum Feature {
     NAMES_DIFFER_BY_A_DOT(2, "There can be a topic a_b beside a topic a.b."),
     /// Brokers keep transactions together, write their markers, and hold their offsets back until they end.
     TRANSACTIONS(2, "Records of several partitions, and offsets of a group, can be written all or not at all."),
+    /// Coordinators answer `DeleteTransactionalId`.
+    TRANSACTIONAL_ID_DELETION(3, "Transactional ids can be deleted."),
     /// The metadata keep users, tokens, access rules and quotas.
     ACCESS(2, "Users, tokens, access rules and quotas can be kept in the cluster."),
     /// Coordinators of groups store negative offsets, at which those of older versions stop loading.

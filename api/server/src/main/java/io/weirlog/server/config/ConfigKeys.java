@@ -321,6 +321,21 @@ public final class ConfigKeys {
             "10080",
             "How long committed offsets stay after the last member of their group left, or after the commit if that"
                     + " is later.");
+    public static final ConfigKey<Integer> TRANSACTION_MAX_TIMEOUT_MS = key(
+            "transaction.max.timeout.ms",
+            ConfigTypes.integer(60_000, 86_400_000),
+            "3600000",
+            "The longest transaction timeout that a producer may ask for.");
+    public static final ConfigKey<Integer> TRANSACTIONAL_ID_EXPIRATION_MS = key(
+            "transactional.id.expiration.ms",
+            ConfigTypes.integer(60_000, Integer.MAX_VALUE),
+            "604800000",
+            "How long an unused transactional id is kept while there is memory for it.");
+    public static final ConfigKey<Integer> TRANSACTIONAL_ID_MIN_IDLE_MS = key(
+            "transactional.id.min.idle.ms",
+            ConfigTypes.integer(0, Integer.MAX_VALUE),
+            "900000",
+            "How long an unused transactional id is kept when memory is short, unless its timeout is shorter.");
     public static final ConfigKey<Integer> MAX_FETCH_BYTES = key(
             "max.fetch.bytes",
             ConfigTypes.bytesInt(64 * 1024, 256 * MIB),
@@ -482,6 +497,9 @@ public final class ConfigKeys {
             GROUP_MIN_SESSION_TIMEOUT_MS,
             GROUP_MAX_SESSION_TIMEOUT_MS,
             OFFSETS_RETENTION_MINUTES,
+            TRANSACTION_MAX_TIMEOUT_MS,
+            TRANSACTIONAL_ID_EXPIRATION_MS,
+            TRANSACTIONAL_ID_MIN_IDLE_MS,
             MAX_FETCH_BYTES,
             PRODUCE_MAX_IN_FLIGHT_APPENDS,
             RELAY_MAX_IN_FLIGHT,

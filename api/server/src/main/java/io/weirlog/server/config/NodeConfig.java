@@ -319,10 +319,15 @@ public record NodeConfig(
         }
     }
 
+    /// @param timeoutMillisMax the longest transaction timeout that a producer may ask for
+    /// @param idleMillisMin how long an unused transactional id is kept when memory is short
+    /// @param idleMillisMax how long it is kept otherwise
+    public record TransactionLimits(int timeoutMillisMax, int idleMillisMin, int idleMillisMax) {}
+
     /// Bounds on the state of coordinators.
     ///
     /// @param memoryBytes the heap for groups and transactions together
-    public record Coordination(long memoryBytes, GroupLimits groups) {
+    public record Coordination(long memoryBytes, GroupLimits groups, TransactionLimits transactions) {
         /// The heap for groups, and again for transactions.
         public long memoryBytesPerKind() {
             return memoryBytes / 2;

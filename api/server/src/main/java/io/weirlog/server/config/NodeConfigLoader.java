@@ -316,7 +316,11 @@ public final class NodeConfigLoader {
                         value(settings, ConfigKeys.GROUP_MAX_SIZE),
                         value(settings, ConfigKeys.GROUP_MIN_SESSION_TIMEOUT_MS),
                         value(settings, ConfigKeys.GROUP_MAX_SESSION_TIMEOUT_MS),
-                        Duration.ofMinutes(value(settings, ConfigKeys.OFFSETS_RETENTION_MINUTES))));
+                        Duration.ofMinutes(value(settings, ConfigKeys.OFFSETS_RETENTION_MINUTES))),
+                new NodeConfig.TransactionLimits(
+                        value(settings, ConfigKeys.TRANSACTION_MAX_TIMEOUT_MS),
+                        value(settings, ConfigKeys.TRANSACTIONAL_ID_MIN_IDLE_MS),
+                        value(settings, ConfigKeys.TRANSACTIONAL_ID_EXPIRATION_MS)));
     }
 
     private static Optional<NodeConfig.KafkaPort> kafka(Map<String, Setting> settings) {

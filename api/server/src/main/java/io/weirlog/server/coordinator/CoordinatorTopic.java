@@ -10,6 +10,7 @@ import io.weirlog.server.InternalTopics;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -18,8 +19,13 @@ import java.util.zip.CRC32C;
 /// @param name one of [io.weirlog.server.InternalTopics]: clients do not write to them
 /// @param partitions that it is made with
 /// @param segmentBytes a coordinator reads all of its partition when it begins: small segments are compacted soon
-public record CoordinatorTopic(String name, int partitions, int segmentBytes) {
+/// @param configs that this kind needs besides
+public record CoordinatorTopic(String name, int partitions, int segmentBytes, Map<String, String> configs) {
     private static final int REPLICATION_FACTOR_MAX = 3;
+
+    public CoordinatorTopic(String name, int partitions, int segmentBytes) {
+        this(name, partitions, segmentBytes, Map.of());
+    }
 
     public Optional<TopicImage> in(MetadataImage image) {
         // One that a client made before the name was reserved is not ours.
@@ -45,15 +51,12 @@ public record CoordinatorTopic(String name, int partitions, int segmentBytes) {
                 .filter(broker -> !inServiceOnly || !broker.fenced())
                 .count();
         var replicas = Math.clamp(brokers, 1, REPLICATION_FACTOR_MAX);
+        var all = new TreeMap<>(Map.of(
+                "cleanup.policy", "compact",
+                "segment.bytes", Integer.toString(segmentBytes),
+                "min.insync.replicas", Integer.toString(replicas > 2 ? 2 : 1)));
+        all.putAll(configs);
         return new MetadataCommand.CreateTopic(
-                new RequestId(UUID.randomUUID()),
-                name,
-                new TopicId(UUID.randomUUID()),
-                partitions,
-                replicas,
-                Map.of(
-                        "cleanup.policy", "compact",
-                        "segment.bytes", Integer.toString(segmentBytes),
-                        "min.insync.replicas", Integer.toString(replicas > 2 ? 2 : 1)));
+                new RequestId(UUID.randomUUID()), name, new TopicId(UUID.randomUUID()), partitions, replicas, all);
     }
 }

@@ -300,7 +300,8 @@ final class BrokerServices implements AutoCloseable {
                 metadata.requests(),
                 openings,
                 relay,
-                executor));
+                executor,
+                config.coordination()));
         followers.add(transactions.coordinators());
         relayed.add(transactions.coordinatorApi().bindService());
         relayed.add(transactions.coordinatorApi().internal().bindService());

@@ -225,7 +225,12 @@ final class DataRights {
                 Rpc.changing(
                         TransactionServiceGrpc.getAbortTransactionMethod(),
                         OWN + ", or ALTER cluster; by producer id, only the latter",
-                        request -> List.of(abort(request.getTransactionalId()))));
+                        request -> List.of(abort(request.getTransactionalId()))),
+                Rpc.changing(
+                        TransactionServiceGrpc.getDeleteTransactionalIdMethod(),
+                        OWN + ", or ALTER cluster",
+                        request -> List.of(new Need.Either(
+                                Need.transactionalId(WRITE, request.getTransactionalId()), Need.cluster(ALTER)))));
     }
 
     /// A request that names both a transactional id and a producer id is invalid.

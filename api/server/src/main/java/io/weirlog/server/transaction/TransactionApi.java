@@ -16,6 +16,8 @@ import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
+import io.weirlog.v1.DeleteTransactionalIdRequest;
+import io.weirlog.v1.DeleteTransactionalIdResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.InitTransactionsRequest;
@@ -72,7 +74,7 @@ public final class TransactionApi extends TransactionTranslation {
         var level = topics.image().featureLevel();
         return Feature.TRANSACTIONS.isIn(level)
                 ? Optional.empty()
-                : Optional.of(TransactionProblems.unsupported(level));
+                : Optional.of(TransactionProblems.unsupported("transactions", Feature.TRANSACTIONS, level));
     }
 
     private static <A> CompletableFuture<A> refused(Problem problem) {
@@ -127,6 +129,21 @@ public final class TransactionApi extends TransactionTranslation {
                 .<CompletableFuture<Void>>map(TransactionApi::refused)
                 .orElseGet(() -> lostMarkers.abort(request, CallRights.current()));
         tell(aborted.thenApply(_ -> AbortTransactionResponse.getDefaultInstance()), response);
+    }
+
+    /// A coordinator of an older version does not know the call.
+    @Override
+    public void deleteTransactionalId(
+            DeleteTransactionalIdRequest request, StreamObserver<DeleteTransactionalIdResponse> response) {
+        var level = topics.image().featureLevel();
+        if (Feature.TRANSACTIONAL_ID_DELETION.isIn(level)) {
+            super.deleteTransactionalId(request, response);
+        } else {
+            tell(
+                    refused(TransactionProblems.unsupported(
+                            "deletions of transactional ids", Feature.TRANSACTIONAL_ID_DELETION, level)),
+                    response);
+        }
     }
 
     @Override

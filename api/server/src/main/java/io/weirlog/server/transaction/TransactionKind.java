@@ -44,7 +44,13 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
 
     @Override
     public CoordinatorMachine<TransactionRequest, TransactionReply> newMachine(MemoryBudget memory) {
-        return new TransactionMachineAdapter(new TransactionMachine(config), producerIds);
+        return new TransactionMachineAdapter(new TransactionMachine(config, memory), producerIds);
+    }
+
+    /// Only the partitions of transactions in progress are pooled. Ids and answers spread evenly by their hashes.
+    @Override
+    public long memoryBytes() {
+        return config.partitionBytesMax() * topic().partitions();
     }
 
     @Override
@@ -87,6 +93,7 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
                     TransactionRequest.BeginWrite _,
                     TransactionRequest.CommitWrite _,
                     TransactionRequest.Abort _,
+                    TransactionRequest.Delete _,
                     TransactionRequest.Release _ -> true;
             // Whoever writes the markers does not ask twice.
             case TransactionRequest.TakeEndings _,

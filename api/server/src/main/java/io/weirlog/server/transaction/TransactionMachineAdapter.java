@@ -9,6 +9,7 @@ import io.weirlog.server.coordinator.Decision;
 import io.weirlog.server.coordinator.KeyedRecord;
 import io.weirlog.server.transaction.core.Decided;
 import io.weirlog.server.transaction.core.KnownPartitions;
+import io.weirlog.server.transaction.core.RefusalReason;
 import io.weirlog.server.transaction.core.TransactionEvent;
 import io.weirlog.server.transaction.core.TransactionMachine;
 import io.weirlog.server.transaction.core.TransactionReply;
@@ -17,13 +18,19 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A [TransactionMachine] as its coordinator runs it: with encoded records, and with producer ids when it needs them.
 final class TransactionMachineAdapter implements CoordinatorMachine<TransactionRequest, TransactionReply> {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionMachineAdapter.class);
+    private static final long LOG_INTERVAL_MILLIS = 60_000;
+
     private final TransactionMachine machine;
     private final Supplier<CompletableFuture<Long>> producerIds;
     /// The next one, once it has been asked for.
     private @Nullable CompletableFuture<Long> nextId;
+    private long quietUntilMillis = Long.MIN_VALUE;
 
     /// @param producerIds gives one that nobody else has, as a rule at once
     TransactionMachineAdapter(TransactionMachine machine, Supplier<CompletableFuture<Long>> producerIds) {
@@ -61,7 +68,21 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
     @Override
     public Decision<TransactionReply> step(CoordinatorEvent<TransactionRequest> event) {
         giveProducerId();
-        return decision(machine.step(transactionEvent(event)));
+        var decided = machine.step(transactionEvent(event));
+        logFullShare(decided, event.now().monotonicMillis());
+        return decision(decided);
+    }
+
+    /// Kafka's answers have no message, so only the log can name the user for its clients.
+    private void logFullShare(Decided decided, long nowMillis) {
+        for (var answer : decided.replies()) {
+            if (nowMillis >= quietUntilMillis
+                    && answer.reply() instanceof TransactionReply.Refused refused
+                    && refused.reason() == RefusalReason.SHARE_FULL) {
+                LOG.warn("a request about a transaction is refused: {}", refused.message());
+                quietUntilMillis = nowMillis + LOG_INTERVAL_MILLIS;
+            }
+        }
     }
 
     /// What needs an id before it has come is refused, and asked for again.

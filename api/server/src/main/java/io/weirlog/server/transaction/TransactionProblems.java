@@ -41,7 +41,10 @@ public final class TransactionProblems {
                 problem(Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_INVALID_REQUEST, refused, id);
             case LIMIT_REACHED ->
                 problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, refused, id);
-            case BUSY -> retryable(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, refused, id);
+            case IN_PROGRESS ->
+                problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_TRANSACTION_IN_PROGRESS, refused, id);
+            case BUSY, SHARE_FULL ->
+                retryable(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, refused, id);
             // Its own broker may have to follow the metadata first; whoever leads the partition knows better.
             case UNKNOWN_PARTITION, ENDING ->
                 retryable(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, refused, id);
@@ -167,9 +170,9 @@ public final class TransactionProblems {
     }
 
     /// Older nodes of the cluster would not know what to do.
-    static Problem unsupported(int featureLevel) {
+    static Problem unsupported(String what, Feature feature, int featureLevel) {
         return ServerProblems.unsupported(
-                "transactions need feature level %d, and the cluster works at %d: once all nodes run a version that supports it, raise the level with: weirlog cluster upgrade"
-                        .formatted(Feature.TRANSACTIONS.since(), featureLevel));
+                "%s need feature level %d, and the cluster works at %d: once all nodes run a version that supports it, raise the level with: weirlog cluster upgrade"
+                        .formatted(what, feature.since(), featureLevel));
     }
 }

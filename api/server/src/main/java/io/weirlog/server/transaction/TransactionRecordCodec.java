@@ -110,7 +110,8 @@ final class TransactionRecordCodec {
                 .setTransactionCount(state.transactions())
                 .setTimeoutMillis(state.timeoutMillis())
                 .setUsedTimeMillis(state.usedMillis())
-                .setMetadataIndex(state.metadataIndex());
+                .setMetadataIndex(state.metadataIndex())
+                .setUser(state.user());
         state.request().ifPresent(request -> record.setRequestId(Ids.bytes(request)));
         state.last().ifPresent(last -> record.setLast(value(last)));
         switch (state.phase()) {
@@ -140,7 +141,8 @@ final class TransactionRecordCodec {
                 record.hasLast() ? Optional.of(ended(record.getLast())) : Optional.empty(),
                 record.getRequestId().isEmpty() ? Optional.empty() : Optional.of(uuid(record.getRequestId())),
                 record.getUsedTimeMillis(),
-                record.getMetadataIndex());
+                record.getMetadataIndex(),
+                record.getUser());
     }
 
     private static Phase phase(TransactionalIdRecord record) throws MalformedRecordException {
@@ -242,8 +244,10 @@ final class TransactionRecordCodec {
     }
 
     private static CommittedWriteRecord value(CommittedWrite write) {
-        var record =
-                CommittedWriteRecord.newBuilder().setContentHash(write.key().contentHash());
+        var record = CommittedWriteRecord.newBuilder()
+                .setContentHash(write.key().contentHash())
+                .setCommitTimeMillis(write.committedMillis())
+                .setUser(write.user());
         write.records()
                 .forEach(part -> record.addRecords(WrittenRecordsRecord.newBuilder()
                         .setTopicId(
@@ -264,6 +268,7 @@ final class TransactionRecordCodec {
                     part.getRecordCount(),
                     part.getLeaderEpoch()));
         }
-        return new CommittedWrite(new WriteKey(request, record.getContentHash()), parts);
+        return new CommittedWrite(
+                new WriteKey(request, record.getContentHash()), parts, record.getCommitTimeMillis(), record.getUser());
     }
 }

@@ -14,6 +14,7 @@ import io.weirlog.internal.v1.WriteDone;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.coordinator.CoordinatorCall.Read;
+import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.transaction.core.TransactionConfig;
 import io.weirlog.server.transaction.core.TransactionReply;
@@ -22,6 +23,8 @@ import io.weirlog.server.transaction.core.TransactionalId;
 import io.weirlog.server.transaction.core.WriteKey;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
+import io.weirlog.v1.DeleteTransactionalIdRequest;
+import io.weirlog.v1.DeleteTransactionalIdResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.EndTransactionRequest;
@@ -99,6 +102,21 @@ final class TransactionRpcs {
                             AbortTransactionResponse.getDefaultInstance());
 
     static final CoordinatorCall<
+                    DeleteTransactionalIdRequest, DeleteTransactionalIdResponse, TransactionRequest, TransactionReply>
+            DELETE = call(
+                            TransactionServiceGrpc.getDeleteTransactionalIdMethod(),
+                            DeleteTransactionalIdRequest::getTransactionalId,
+                            DeleteTransactionalIdRequest::getRouting,
+                            (request, _) -> new Read.Request<TransactionRequest>(
+                                    new TransactionRequest.Delete(new TransactionalId(request.getTransactionalId()))),
+                            (_, _, coordinator, _) -> DeleteTransactionalIdResponse.newBuilder()
+                                    .setCoordinator(coordinator)
+                                    .build())
+                    .removing(
+                            ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID,
+                            DeleteTransactionalIdResponse.getDefaultInstance());
+
+    static final CoordinatorCall<
                     ConfirmTransactionRequest, ConfirmTransactionResponse, TransactionRequest, TransactionReply>
             CONFIRM = call(
                     TransactionCoordinatorServiceGrpc.getConfirmTransactionMethod(),
@@ -147,6 +165,11 @@ final class TransactionRpcs {
         return kind.cast(reply);
     }
 
+    /// A forwarded call carries its client, too.
+    private static String user() {
+        return Origin.current().client().principalName();
+    }
+
     private static Read<TransactionRequest> wrong(String message) {
         return new Read.Wrong<>(ServerProblems.invalidRequest(message));
     }
@@ -160,7 +183,8 @@ final class TransactionRpcs {
                         request.hasTimeout() ? millis(request.getTimeout()) : TransactionConfig.TIMEOUT_MILLIS_DEFAULT,
                         Optional.empty(),
                         id,
-                        MARKERS_WAIT_MILLIS));
+                        MARKERS_WAIT_MILLIS,
+                        user()));
     }
 
     private static Read<TransactionRequest> end(EndTransactionRequest request) {
@@ -215,7 +239,8 @@ final class TransactionRpcs {
                                 write,
                                 request.getTimeoutMillis(),
                                 partitions.get(),
-                                request.getWaitMillisMax()));
+                                request.getWaitMillisMax(),
+                                user()));
     }
 
     private static BeginWriteResponse begun(TransactionReply reply) {

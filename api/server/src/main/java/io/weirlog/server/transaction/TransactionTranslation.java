@@ -7,6 +7,8 @@ import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
+import io.weirlog.v1.DeleteTransactionalIdRequest;
+import io.weirlog.v1.DeleteTransactionalIdResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.EndTransactionRequest;
@@ -59,5 +61,11 @@ abstract class TransactionTranslation extends TransactionServiceGrpc.Transaction
     @Override
     public void abortTransaction(AbortTransactionRequest request, StreamObserver<AbortTransactionResponse> response) {
         tell(call(TransactionRpcs.ABORT, request), response);
+    }
+
+    @Override
+    public void deleteTransactionalId(
+            DeleteTransactionalIdRequest request, StreamObserver<DeleteTransactionalIdResponse> response) {
+        tell(call(TransactionRpcs.DELETE, request), response);
     }
 }

@@ -3,6 +3,7 @@ package io.weirlog.server.transaction;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.replication.Partitions;
 import io.weirlog.replication.ReplicationClock;
+import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
@@ -20,11 +21,13 @@ import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /// This broker's part in transactions: the coordinators of those whose partition of `__transactions` it leads, the
 /// markers that end them, and the way to all others.
 public final class Transactions implements AutoCloseable {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
+    private static final long UPGRADE_CHECK_SECONDS = 10;
 
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("weirlog-transactions-timer").factory());
@@ -50,7 +53,8 @@ public final class Transactions implements AutoCloseable {
             MetadataClient metadata,
             TopicOpenings openings,
             Relay relay,
-            Executor executor) {
+            Executor executor,
+            NodeConfig.Coordination config) {
         this.topics = topics;
         this.relay = relay;
         this.executor = executor;
@@ -59,15 +63,19 @@ public final class Transactions implements AutoCloseable {
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 new TransactionKind(
-                        TransactionConfig.DEFAULT,
-                        producerIds::nextForTransactions,
-                        new MarkerWriter(leaders, executor, timers)),
+                        config(config), producerIds::nextForTransactions, new MarkerWriter(leaders, executor, timers)),
                 new Coordinators.Surroundings(
                         CoordinatorPartitions.of(partitions),
                         ReplicationClock.SYSTEM,
                         executor,
                         timers,
                         DECOMPRESSED_BYTES_MAX));
+        var upgrade = new TopicUpgrade(metadata);
+        var _ = timers.scheduleWithFixedDelay(
+                () -> TransactionsTopic.in(topics.image()).ifPresent(upgrade::attempt),
+                UPGRADE_CHECK_SECONDS,
+                UPGRADE_CHECK_SECONDS,
+                TimeUnit.SECONDS);
         var creation = new TopicCreation(TransactionsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.TRANSACTIONS, executor);
         this.listing = new TransactionListing(topics, coordinators, relay);
@@ -75,6 +83,15 @@ public final class Transactions implements AutoCloseable {
         this.confirmations = new Confirmations(topics, calls, executor);
         this.lostMarkerCalls = new LostMarkerCalls(topics, partitions, coordinators, relay);
         this.lostMarkers = new LostMarkers(topics, lostMarkerCalls, leaders, executor);
+    }
+
+    private static TransactionConfig config(NodeConfig.Coordination config) {
+        var transactions = config.transactions();
+        return TransactionConfig.of(
+                config.memoryBytesPerKind() / TransactionsTopic.TOPIC.partitions(),
+                transactions.timeoutMillisMax(),
+                transactions.idleMillisMin(),
+                transactions.idleMillisMax());
     }
 
     /// Learns from the metadata what this broker leads.

@@ -19,7 +19,7 @@ import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.TransactionConfig;
+import io.weirlog.server.transaction.core.SomeConfigs;
 import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
 import io.weirlog.server.transaction.core.TransactionalId;
@@ -65,7 +65,7 @@ class ConfirmationsTest {
         topic = broker.create("orders", 3);
         broker.create(InternalTopics.TRANSACTIONS, 1);
         coordinators = broker.coordinate(new TransactionKind(
-                TransactionConfig.DEFAULT,
+                SomeConfigs.AMPLE,
                 () -> CompletableFuture.completedFuture(7L),
                 new MarkerWriter(new SomeLeaders(), broker.executor(), timers)));
         var topics = broker.topics();
@@ -90,7 +90,7 @@ class ConfirmationsTest {
 
     /// Once the coordinator has loaded.
     private Producer init() {
-        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty(), 0);
+        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty(), 0, "ann");
         var made = new AtomicReference<>(new Producer(0, (short) 0));
         await(() -> {
             var answer = coordinators.ask(ID.value(), init).join();

@@ -14,7 +14,7 @@ import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.transaction.core.Producer;
 import io.weirlog.server.transaction.core.RefusalReason;
-import io.weirlog.server.transaction.core.TransactionConfig;
+import io.weirlog.server.transaction.core.SomeConfigs;
 import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
 import io.weirlog.server.transaction.core.TransactionalId;
@@ -56,9 +56,7 @@ class CoordinationTest {
         broker.create(InternalTopics.TRANSACTIONS, 2);
         var writer = new MarkerWriter(leaders, broker.executor(), timers);
         coordinators = broker.coordinate(new TransactionKind(
-                TransactionConfig.DEFAULT,
-                () -> CompletableFuture.completedFuture(producerIds.getAndIncrement()),
-                writer));
+                SomeConfigs.AMPLE, () -> CompletableFuture.completedFuture(producerIds.getAndIncrement()), writer));
     }
 
     @AfterEach
@@ -94,7 +92,7 @@ class CoordinationTest {
     }
 
     private Producer init() {
-        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty(), 0);
+        var init = new TransactionRequest.Init(ID, 60_000, Optional.empty(), Optional.empty(), 0, "ann");
         return assertInstanceOf(TransactionReply.Initialized.class, ask(init)).producer();
     }
 

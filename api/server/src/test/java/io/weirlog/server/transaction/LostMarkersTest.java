@@ -22,7 +22,7 @@ import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.TransactionConfig;
+import io.weirlog.server.transaction.core.SomeConfigs;
 import io.weirlog.server.transaction.core.TransactionReply;
 import io.weirlog.server.transaction.core.TransactionRequest;
 import io.weirlog.v1.AbortTransactionRequest;
@@ -163,7 +163,7 @@ class LostMarkersTest {
 
     private Coordinators<TransactionRequest, TransactionReply> coordinators() {
         return broker.coordinate(new TransactionKind(
-                TransactionConfig.DEFAULT,
+                SomeConfigs.AMPLE,
                 CompletableFuture::new,
                 new MarkerWriter(leaders, broker.executor(), broker.timers())));
     }

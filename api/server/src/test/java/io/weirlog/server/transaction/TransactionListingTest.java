@@ -11,7 +11,7 @@ import io.weirlog.server.internal.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.tls.NodeTls;
-import io.weirlog.server.transaction.core.TransactionConfig;
+import io.weirlog.server.transaction.core.SomeConfigs;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.Problem;
@@ -41,7 +41,7 @@ class TransactionListingTest {
             broker.raiseFeatureLevel();
             broker.create(InternalTopics.TRANSACTIONS, 2);
             var coordinators = broker.coordinate(new TransactionKind(
-                    TransactionConfig.DEFAULT,
+                    SomeConfigs.AMPLE,
                     CompletableFuture::new,
                     new MarkerWriter(new SomeLeaders(), broker.executor(), broker.timers())));
             var listing = new TransactionListing(broker.topics(), coordinators, relay);

@@ -49,12 +49,14 @@ class TransactionRecordCodecTest {
             new TransactionRecord.IdRemoved(ID),
             new TransactionRecord.WriteCommitted(new CommittedWrite(
                     new WriteKey(REQUEST, -2),
-                    List.of(new WrittenRecords(PARTITION, 77, 3, 5), new WrittenRecords(OTHER, 0, 1, 0)))),
+                    List.of(new WrittenRecords(PARTITION, 77, 3, 5), new WrittenRecords(OTHER, 0, 1, 0)),
+                    0,
+                    "")),
             new TransactionRecord.WriteForgotten(REQUEST));
 
     private static TransactionRecord state(Phase phase, Optional<EndedTransaction> last, Optional<UUID> request) {
         return new TransactionRecord.StateChanged(
-                ID, new TransactionState(PRODUCER, 4, 60_000, phase, last, request, 2_000, 12));
+                ID, new TransactionState(PRODUCER, 4, 60_000, phase, last, request, 2_000, 12, ""));
     }
 
     @Test
@@ -69,6 +71,24 @@ class TransactionRecordCodecTest {
             var encoded = TransactionRecordCodec.encode(record);
             assertEquals(record, TransactionRecordCodec.decode(encoded.key(), encoded.value()));
         }
+    }
+
+    @Test
+    void recordsKeepTheirUser() throws MalformedRecordException {
+        var state = new TransactionState(
+                PRODUCER, 4, 60_000, new Phase.Idle(), Optional.empty(), Optional.empty(), 2_000, 12, "ann");
+        var write = new CommittedWrite(new WriteKey(REQUEST, -2), List.of(), 2_000, "ann");
+        var records =
+                List.of(new TransactionRecord.StateChanged(ID, state), new TransactionRecord.WriteCommitted(write));
+        for (var record : records) {
+            var encoded = TransactionRecordCodec.encode(record);
+            assertEquals(record, TransactionRecordCodec.decode(encoded.key(), encoded.value()));
+        }
+        assertEquals(
+                List.of(
+                        "0a086f72646572732d31 = 0a0408071008100418e0d40320d00f280c42005a03616e6e",
+                        "121000000000000000050000000000000006 = 09feffffffffffffff1a03616e6e20d00f"),
+                records.stream().map(TransactionRecordCodecTest::bytes).toList());
     }
 
     /// A value and the tombstone that ends it must have the same key, byte by byte, or compaction keeps both.

@@ -23,7 +23,7 @@ import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.tls.NodeTls;
-import io.weirlog.server.transaction.core.TransactionConfig;
+import io.weirlog.server.transaction.core.SomeConfigs;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupOffsets;
 import io.weirlog.v1.OffsetCommit;
@@ -81,7 +81,7 @@ class WholeWritesTest {
         broker.create("bills", 1);
         broker.create(InternalTopics.TRANSACTIONS, 4);
         var coordinators = broker.coordinate(new TransactionKind(
-                TransactionConfig.DEFAULT,
+                SomeConfigs.AMPLE,
                 () -> CompletableFuture.completedFuture(producerIds.getAndIncrement()),
                 new MarkerWriter(leaders, broker.executor(), timers)));
         var topics = broker.topics();

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /// The simulator's way into a broker's coordinators of transactions, with a network of its own for their markers.
 public final class TransactionPort {
-    private static final TransactionConfig CONFIG = new TransactionConfig(50, 3, 40, 60_000, 86_400_000L);
+    private static final TransactionConfig CONFIG = new TransactionConfig(128 << 10, 3, 60_000, 60_000, 86_400_000L);
 
     private final Coordinators<TransactionRequest, TransactionReply> coordinators;
 

@@ -1,25 +1,26 @@
 package io.weirlog.server.transaction.core;
 
 import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.server.coordinator.MemoryShares;
 import io.weirlog.server.transaction.core.TransactionReply.Ended;
 import java.util.Optional;
 
 /// What producers ask for: to begin a life, to write, to commit and to abort. An empty answer means that the request
 /// has to wait for the end of the id's transaction.
 final class Producers {
-    private final TransactionConfig config;
+    private final Eviction eviction;
     private final TransactionStore store;
     private final SpareProducerId spare;
     private final Transitions transitions;
     private final Endings endings;
 
     Producers(
-            TransactionConfig config,
+            Eviction eviction,
             TransactionStore store,
             SpareProducerId spare,
             Transitions transitions,
             Endings endings) {
-        this.config = config;
+        this.eviction = eviction;
         this.store = store;
         this.spare = spare;
         this.transitions = transitions;
@@ -68,8 +69,9 @@ final class Producers {
     }
 
     private TransactionReply make(TransactionRequest.Init init, Changes changes) {
-        if (store.ids().size() >= config.idsMax()) {
-            return Refusals.limit("transactional ids", config.idsMax());
+        var full = eviction.makeRoom(init.user(), Footprints.of(init.id()), changes);
+        if (full.isPresent()) {
+            return full.get();
         }
         var producer = spare.take();
         if (producer.isEmpty()) {
@@ -83,13 +85,16 @@ final class Producers {
                 Optional.empty(),
                 init.request(),
                 changes.now().wallMillis(),
-                0);
+                0,
+                init.user());
         changes.put(init.id(), state);
         return new TransactionReply.Initialized(producer.get());
     }
 
     private static TransactionReply take(
             TransactionRequest.Init init, TransactionState state, Producer next, Changes changes) {
+        // An id stays with its first user: another one could take over more than its share.
+        var user = state.user().equals(MemoryShares.UNKNOWN_USER) ? init.user() : state.user();
         changes.put(
                 init.id(),
                 new TransactionState(
@@ -100,7 +105,8 @@ final class Producers {
                         state.last(),
                         init.request(),
                         changes.now().wallMillis(),
-                        state.metadataIndex()));
+                        state.metadataIndex(),
+                        user));
         return new TransactionReply.Initialized(next);
     }
 
@@ -205,6 +211,20 @@ final class Producers {
                 : Refusals.noProducerId();
     }
 
+    TransactionReply delete(TransactionalId id, Changes changes) {
+        var found = store.find(id);
+        if (found.isEmpty()) {
+            return Refusals.unknown(id);
+        }
+        if (!(found.get().phase() instanceof Phase.Idle)) {
+            return Refusals.refused(
+                    RefusalReason.IN_PROGRESS,
+                    "transactional id '%s' has a transaction in progress: wait for its end, or abort it".formatted(id));
+        }
+        changes.put(new TransactionRecord.IdRemoved(id));
+        return new TransactionReply.Done();
+    }
+
     /// Looks at every id: operators ask rarely, so there is no index by producer id.
     TransactionReply release(TransactionRequest.Release release, Changes changes) {
         for (var entry : store.ids().entrySet()) {
@@ -246,7 +266,8 @@ final class Producers {
         if (next.isEmpty()) {
             return Refusals.noProducerId();
         }
-        var init = new TransactionRequest.Init(id, state.timeoutMillis(), Optional.empty(), Optional.empty(), 0);
+        var init = new TransactionRequest.Init(
+                id, state.timeoutMillis(), Optional.empty(), Optional.empty(), 0, state.user());
         var _ = take(init, state, next.get(), changes);
         return new TransactionReply.Done();
     }

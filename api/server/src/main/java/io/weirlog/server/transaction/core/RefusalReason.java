@@ -23,6 +23,10 @@ public enum RefusalReason {
     UNKNOWN_PARTITION,
     /// A bound of [TransactionConfig] would be passed.
     LIMIT_REACHED,
+    /// The user's share of the memory is used up, and nothing is safe to forget yet.
+    SHARE_FULL,
+    /// The id cannot be deleted, because its transaction is open or ending.
+    IN_PROGRESS,
     /// There is no producer id to be had at the moment.
     NO_PRODUCER_ID,
     /// The machine has not been told everything yet.

@@ -1,6 +1,7 @@
 package io.weirlog.server.transaction.core;
 
 import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.server.coordinator.MemoryShares;
 import io.weirlog.server.transaction.core.TransactionReply.Refused;
 import java.util.Optional;
 
@@ -83,7 +84,10 @@ final class Refusals {
     }
 
     static Refused limit(String what, int max) {
-        return refused(
-                RefusalReason.LIMIT_REACHED, "there are no more than %d %s: end or remove some".formatted(max, what));
+        return refused(RefusalReason.LIMIT_REACHED, "there can be no more than %d %s".formatted(max, what));
+    }
+
+    static Refused shareFull(MemoryShares shares, String user, long moreBytes, String what) {
+        return refused(RefusalReason.SHARE_FULL, shares.refusal(user, moreBytes, what) + ": try again later");
     }
 }

@@ -17,7 +17,7 @@ final class RequestChecks {
     /// What is wrong with the request, whatever the state of its id.
     Optional<Refused> problem(TransactionRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
-            case TransactionRequest.Init(var id, var timeoutMillis, var _, var _, var _) ->
+            case TransactionRequest.Init(var id, var timeoutMillis, var _, var _, var _, var _) ->
                 id(id).or(() -> reserved(id)).or(() -> timeout(timeoutMillis));
             case TransactionRequest.Confirm confirm -> id(confirm.id()).or(() -> partitions(confirm.partitions()));
             case TransactionRequest.End end ->
@@ -27,6 +27,7 @@ final class RequestChecks {
                 timeout(begin.timeoutMillis()).or(() -> partitions(begin.partitions()));
             case TransactionRequest.Describe(var id) -> id(id);
             case TransactionRequest.Abort(var id) -> id(id);
+            case TransactionRequest.Delete(var id) -> id(id).or(() -> reserved(id));
             case TransactionRequest.CommitWrite _,
                     TransactionRequest.FindWrite _,
                     TransactionRequest.TakeEndings _,

@@ -1,16 +1,21 @@
 package io.weirlog.server.transaction.core;
 
-/// The bounds and times of transactions, the same on all brokers.
+/// The bounds and times of transactions.
 ///
-/// @param idsMax transactional ids in one partition of `__transactions`
-/// @param writersMax of them, those that brokers use for requests that are written as a whole
-/// @param writesRememberedMax such requests whose answers one partition keeps
+/// The memory has a fixed part for each kind of state, so that one kind never displaces another: 6/16 for transactional
+/// ids, 5/16 for the answers to Writes, 4/16 for the partitions of transactions in progress, and 1/16 for the producers
+/// that carry out Writes.
+///
+/// @param memoryBytes the heap for one partition of `__transactions`
+/// @param writersMax the producers that carry out Writes in one such partition
 /// @param timeoutMillisMax the longest transaction timeout that a producer may ask for
+/// @param idleMillisMin an id may be forgotten to make room once it has been idle for this time, or for its timeout
 /// @param idleMillisMax how long an id is kept that nobody uses
 public record TransactionConfig(
-        int idsMax, int writersMax, int writesRememberedMax, int timeoutMillisMax, long idleMillisMax) {
-    public static final TransactionConfig DEFAULT =
-            new TransactionConfig(20_000, 1_000, 20_000, 3_600_000, 7 * 86_400_000L);
+        long memoryBytes, int writersMax, int timeoutMillisMax, long idleMillisMin, long idleMillisMax) {
+    private static final int MEMORY_PARTS = 16;
+    private static final int WRITERS_MIN = 128;
+    private static final int WRITERS_MAX = 1_000;
 
     /// What a producer gets that asks for nothing else.
     public static final int TIMEOUT_MILLIS_DEFAULT = 60_000;
@@ -19,11 +24,6 @@ public record TransactionConfig(
     public static final int ID_CHARS_MAX = 1_000;
 
     public static final int PARTITIONS_MAX = 10_000;
-    /// Of all transactions together that lie in one partition of `__transactions`.
-    static final int PARTITIONS_TOGETHER_MAX = 1_000_000;
-
-    /// Records of all requests together whose answers one partition keeps: 1 for each partition that they went to.
-    static final int WRITTEN_PARTS_MAX = 200_000;
 
     public static final int LISTED_IDS_MAX = 5_000;
 
@@ -34,6 +34,25 @@ public record TransactionConfig(
     static final int RECORDS_PER_TICK = 1_000;
 
     private static final long EXPIRY_CHECK_MILLIS_MAX = 600_000;
+
+    /// Has as many producers for Writes as the memory allows.
+    public static TransactionConfig of(long memoryBytes, int timeoutMillisMax, long idleMillisMin, long idleMillisMax) {
+        var writers = Math.clamp(memoryBytes / MEMORY_PARTS / Footprints.WRITER_BYTES, WRITERS_MIN, WRITERS_MAX);
+        return new TransactionConfig(memoryBytes, writers, timeoutMillisMax, idleMillisMin, idleMillisMax);
+    }
+
+    long idBytesMax() {
+        return memoryBytes / MEMORY_PARTS * 6;
+    }
+
+    long writeBytesMax() {
+        return memoryBytes / MEMORY_PARTS * 5;
+    }
+
+    /// The machines of a broker lend each other this part, because one large transaction may need more than its own.
+    public long partitionBytesMax() {
+        return memoryBytes / MEMORY_PARTS * 4;
+    }
 
     /// How often to look for ids that nobody uses.
     long expiryCheckMillis() {

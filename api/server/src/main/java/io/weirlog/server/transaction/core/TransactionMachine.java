@@ -1,5 +1,6 @@
 package io.weirlog.server.transaction.core;
 
+import io.weirlog.server.coordinator.MemoryBudget;
 import io.weirlog.server.coordinator.Moment;
 import io.weirlog.server.coordinator.RequestNumber;
 import io.weirlog.server.coordinator.Timetable;
@@ -21,13 +22,15 @@ public final class TransactionMachine {
     /// How long a transaction is left open for want of a producer id.
     private static final long RETRY_MILLIS = 100;
 
-    private final TransactionStore store = new TransactionStore();
     private final SpareProducerId spare = new SpareProducerId();
-    private final Transitions transitions = new Transitions(store, spare);
     private final Timetable<TransactionalId> timeouts = new Timetable<>();
     private final WaitingRequests waiting = new WaitingRequests();
-    private final Endings endings = new Endings(store, transitions);
-    private final Descriptions descriptions = new Descriptions(store);
+    private final TransactionStore store;
+    private final Transitions transitions;
+    private final Endings endings;
+    private final Descriptions descriptions;
+    private final Eviction idEviction;
+    private final Eviction writeEviction;
     private final RequestChecks checks;
     private final Producers producers;
     private final Writes writes;
@@ -35,12 +38,21 @@ public final class TransactionMachine {
 
     private boolean loaded;
     private boolean partitionsKnown;
+    /// Whether the loaded state is still larger than the memory allows.
+    private boolean trimming;
     private long nowMillis;
 
-    public TransactionMachine(TransactionConfig config) {
+    /// @param partitionBudget for the partitions of transactions that are open or ending
+    public TransactionMachine(TransactionConfig config, MemoryBudget partitionBudget) {
+        store = new TransactionStore(config, partitionBudget);
+        transitions = new Transitions(store, spare);
+        endings = new Endings(store, transitions);
+        descriptions = new Descriptions(store);
+        idEviction = new Eviction(store.idHoldings(), "transactional ids");
+        writeEviction = new Eviction(store.writeHoldings(), "the answers to Writes");
         checks = new RequestChecks(config);
-        producers = new Producers(config, store, spare, transitions, endings);
-        writes = new Writes(config, store, spare, transitions, endings);
+        producers = new Producers(idEviction, store, spare, transitions, endings);
+        writes = new Writes(config, store, spare, transitions, endings, writeEviction);
         expiry = new Expiry(config, store);
     }
 
@@ -89,7 +101,7 @@ public final class TransactionMachine {
         if (!isReady()) {
             return OptionalLong.empty();
         }
-        var next = expiry.nextMillis(nowMillis);
+        var next = trimming ? nowMillis : expiry.nextMillis(nowMillis);
         next = Math.min(next, timeouts.nextMillis().orElse(next));
         return OptionalLong.of(Math.min(next, waiting.nextMillis().orElse(next)));
     }
@@ -106,6 +118,7 @@ public final class TransactionMachine {
     private void load(Moment now, Changes changes) {
         loaded = true;
         expiry.begin(now);
+        trimming = idEviction.hasSurplus() || writeEviction.hasSurplus();
         store.ids().keySet().forEach(id -> follow(id, changes));
     }
 
@@ -120,6 +133,7 @@ public final class TransactionMachine {
         }
         waiting.due(nowMillis).forEach(one -> ask(one.number(), one.request(), changes));
         expiry.tick(changes);
+        trimming = trimming && (writeEviction.trim(changes) || idEviction.trim(changes));
     }
 
     /// Whatever has changed has consequences, which may change more.
@@ -180,6 +194,7 @@ public final class TransactionMachine {
             case TransactionRequest.Describe(var id) -> Optional.of(descriptions.describe(id, abortMillis(id)));
             case TransactionRequest.ListIds(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
             case TransactionRequest.Abort(var id) -> Optional.of(producers.abort(id, EndCause.OPERATOR, changes));
+            case TransactionRequest.Delete(var id) -> Optional.of(producers.delete(id, changes));
             case TransactionRequest.Release release -> Optional.of(producers.release(release, changes));
         };
     }

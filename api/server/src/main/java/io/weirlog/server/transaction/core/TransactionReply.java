@@ -37,7 +37,7 @@ public sealed interface TransactionReply {
 
     record Ending(TransactionalId id, EndedTransaction end, NavigableSet<TopicPartition> partitions) {}
 
-    /// To MarkersWritten, MarkersOverdue, Abort and Release. To FindWrite: the request is not committed.
+    /// To MarkersWritten, MarkersOverdue, Abort, Delete and Release. To FindWrite: the request is not committed.
     record Done() implements TransactionReply {}
 
     /// To Release: the id's transaction forbids it.

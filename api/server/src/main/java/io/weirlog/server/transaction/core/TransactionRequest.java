@@ -27,12 +27,18 @@ public sealed interface TransactionRequest {
     ///
     /// @param owner given, only if the id is still this producer's
     /// @param request the same for each time that it is sent
+    /// @param user is charged for a new id
     record Init(
-            TransactionalId id, int timeoutMillis, Optional<Producer> owner, Optional<UUID> request, long waitMillis)
+            TransactionalId id,
+            int timeoutMillis,
+            Optional<Producer> owner,
+            Optional<UUID> request,
+            long waitMillis,
+            String user)
             implements Patient {
         @Override
         public Init atOnce() {
-            return new Init(id, timeoutMillis, owner, request, 0);
+            return new Init(id, timeoutMillis, owner, request, 0, user);
         }
     }
 
@@ -73,12 +79,14 @@ public sealed interface TransactionRequest {
     ///
     /// @param id the name of the producer that is made if none is idle: it lies in the same partition of
     ///     `__transactions` as the request
+    /// @param user is charged for the transaction and its answer
     record BeginWrite(
             TransactionalId id,
             WriteKey write,
             int timeoutMillis,
             NavigableSet<TopicPartition> partitions,
-            long waitMillis)
+            long waitMillis,
+            String user)
             implements Patient {
         public BeginWrite {
             partitions = Collections.unmodifiableNavigableSet(new TreeSet<>(partitions));
@@ -86,7 +94,7 @@ public sealed interface TransactionRequest {
 
         @Override
         public BeginWrite atOnce() {
-            return new BeginWrite(id, write, timeoutMillis, partitions, 0);
+            return new BeginWrite(id, write, timeoutMillis, partitions, 0, user);
         }
     }
 
@@ -124,6 +132,9 @@ public sealed interface TransactionRequest {
 
     /// Aborts the id's open transaction, whoever asks.
     record Abort(TransactionalId id) implements TransactionRequest {}
+
+    /// Forgets an idle id, as its expiry would.
+    record Delete(TransactionalId id) implements TransactionRequest {}
 
     /// Asks whether the producer's transaction may be aborted in one partition alone, whatever its id.
     ///

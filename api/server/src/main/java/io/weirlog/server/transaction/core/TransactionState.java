@@ -13,6 +13,7 @@ import java.util.UUID;
 /// @param request that made the id, or took it over last; the same one again changes nothing
 /// @param usedMillis of the last change, since 1970
 /// @param metadataIndex of the metadata that the partitions were found in: only newer ones can tell that one is gone
+/// @param user is charged for the memory: the one who made the id, or who sent the Write that it carries out
 public record TransactionState(
         Producer producer,
         int transactions,
@@ -21,11 +22,13 @@ public record TransactionState(
         Optional<EndedTransaction> last,
         Optional<UUID> request,
         long usedMillis,
-        long metadataIndex) {
+        long metadataIndex,
+        String user) {
     public TransactionState {
         Invariant.check(!(phase instanceof Phase.Ending) || last.isPresent(), "a transaction ends without an end");
         Invariant.check(producer.epoch() <= Producer.EPOCH_MAX, "a producer in epoch %s", producer.epoch());
         Invariant.check(transactions >= 0, "%s transactions", transactions);
+        user = user.intern(); // All entries of a user share one string.
     }
 
     /// Whether all partitions know how the last transaction has ended.
@@ -35,7 +38,7 @@ public record TransactionState(
 
     TransactionState in(Phase next, long nowMillis) {
         return new TransactionState(
-                producer, transactions, timeoutMillis, next, last, request, nowMillis, metadataIndex);
+                producer, transactions, timeoutMillis, next, last, request, nowMillis, metadataIndex, user);
     }
 
     TransactionState ended(EndedTransaction end, Phase next, long nowMillis) {
@@ -47,6 +50,7 @@ public record TransactionState(
                 Optional.of(end),
                 request,
                 nowMillis,
-                metadataIndex);
+                metadataIndex,
+                user);
     }
 }

@@ -2,10 +2,11 @@ package io.weirlog.server.transaction.core;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.common.InvariantViolation;
+import io.weirlog.server.coordinator.MemoryBudget;
+import io.weirlog.server.coordinator.MemoryShares;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -18,15 +19,21 @@ import java.util.UUID;
 /// All that lies in one partition of `__transactions`, as its records make it. There is no other way to change it.
 final class TransactionStore {
     private final NavigableMap<TransactionalId, TransactionState> ids = new TreeMap<>();
-    /// In the order in which they were committed.
-    private final LinkedHashMap<UUID, CommittedWrite> writes = new LinkedHashMap<>();
+    private final IdHoldings idHoldings;
+    private final WriteHoldings writes;
+    private final MemoryShares partitionShares;
     /// By the requests that they carry out; for lookups only, since it has no order.
     private final Map<UUID, TransactionalId> openWrites = new HashMap<>();
     private final NavigableSet<TransactionalId> idleWriters = new TreeSet<>();
     private int writers;
-    private int writtenParts;
-    private int partitions;
     private long metadataIndex;
+
+    /// @param partitionBudget for the partitions of transactions that are open or ending
+    TransactionStore(TransactionConfig config, MemoryBudget partitionBudget) {
+        idHoldings = new IdHoldings(config);
+        writes = new WriteHoldings(config);
+        partitionShares = new MemoryShares(partitionBudget);
+    }
 
     Optional<TransactionState> find(TransactionalId id) {
         return Optional.ofNullable(ids.get(id));
@@ -42,23 +49,15 @@ final class TransactionStore {
     }
 
     Optional<CommittedWrite> committed(UUID request) {
-        return Optional.ofNullable(writes.get(request));
+        return writes.find(request);
     }
 
-    /// The one that is forgotten first.
-    Optional<UUID> oldestWrite() {
-        return writes.isEmpty()
-                ? Optional.empty()
-                : Optional.of(writes.firstEntry().getKey());
+    Holdings idHoldings() {
+        return idHoldings;
     }
 
-    int writes() {
-        return writes.size();
-    }
-
-    /// Of all requests whose answers are kept, for each partition that one went to.
-    int writtenParts() {
-        return writtenParts;
+    Holdings writeHoldings() {
+        return writes;
     }
 
     /// Who carries out that request at the moment.
@@ -76,8 +75,8 @@ final class TransactionStore {
     }
 
     /// Of all transactions that are open or ending.
-    int partitions() {
-        return partitions;
+    MemoryShares partitionShares() {
+        return partitionShares;
     }
 
     /// The newest metadata that any record was made with: older ones know less than the records do.
@@ -92,18 +91,9 @@ final class TransactionStore {
                 leave(id, ids.remove(id));
                 idleWriters.remove(id);
             }
-            case TransactionRecord.WriteCommitted(var write) -> {
-                forget(write.key().request());
-                writes.putLast(write.key().request(), write);
-                writtenParts += write.records().size();
-            }
-            case TransactionRecord.WriteForgotten(var request) -> forget(request);
+            case TransactionRecord.WriteCommitted(var write) -> writes.add(write);
+            case TransactionRecord.WriteForgotten(var request) -> writes.remove(request);
         }
-    }
-
-    private void forget(UUID request) {
-        var former = writes.remove(request);
-        writtenParts -= former == null ? 0 : former.records().size();
     }
 
     private void put(TransactionalId id, TransactionState state) {
@@ -115,9 +105,11 @@ final class TransactionStore {
                 state.producer());
         leave(id, former);
         metadataIndex = Math.max(metadataIndex, state.metadataIndex());
-        partitions += size(state.phase());
+        partitionShares.add(state.user(), Footprints.of(state.phase()));
         if (id.isWriter()) {
             writers++;
+        } else {
+            idHoldings.add(id, state);
         }
         switch (state.phase()) {
             case Phase.Open(var _, var _, var write) -> {
@@ -137,26 +129,22 @@ final class TransactionStore {
         if (former == null) {
             return;
         }
-        partitions -= size(former.phase());
-        writers -= id.isWriter() ? 1 : 0;
+        partitionShares.add(former.user(), -Footprints.of(former.phase()));
+        if (id.isWriter()) {
+            writers--;
+        } else {
+            idHoldings.remove(id, former);
+        }
         if (former.phase() instanceof Phase.Open open) {
             open.write().ifPresent(key -> openWrites.remove(key.request(), id));
         }
-    }
-
-    private static int size(Phase phase) {
-        return switch (phase) {
-            case Phase.Idle _ -> 0;
-            case Phase.Open open -> open.partitions().size();
-            case Phase.Ending ending -> ending.partitions().size();
-        };
     }
 
     /// The fewest records that make this state: equal for equal states.
     List<TransactionRecord> records() {
         List<TransactionRecord> records = new ArrayList<>();
         ids.forEach((id, state) -> records.add(new TransactionRecord.StateChanged(id, state)));
-        writes.values().forEach(write -> records.add(new TransactionRecord.WriteCommitted(write)));
+        writes.all().forEach(write -> records.add(new TransactionRecord.WriteCommitted(write)));
         return records;
     }
 }

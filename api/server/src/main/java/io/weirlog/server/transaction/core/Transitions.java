@@ -48,9 +48,10 @@ final class Transitions {
         if (all.size() > TransactionConfig.PARTITIONS_MAX) {
             return Optional.of(Refusals.limit("partitions in a transaction", TransactionConfig.PARTITIONS_MAX));
         }
-        if (store.partitions() + partitions.size() > TransactionConfig.PARTITIONS_TOGETHER_MAX) {
-            return Optional.of(Refusals.limit(
-                    "partitions in all transactions of a coordinator", TransactionConfig.PARTITIONS_TOGETHER_MAX));
+        var moreBytes = Footprints.PARTITION_BYTES * all.size() - Footprints.of(state.phase());
+        if (!store.partitionShares().admits(state.user(), moreBytes)) {
+            return Optional.of(
+                    Refusals.shareFull(store.partitionShares(), state.user(), moreBytes, "transactions in progress"));
         }
         var isNew = !(state.phase() instanceof Phase.Open);
         if (isNew && state.transactions() == Integer.MAX_VALUE) {
@@ -69,7 +70,8 @@ final class Transitions {
                         state.last(),
                         state.request(),
                         changes.now().wallMillis(),
-                        known.metadataIndex()));
+                        known.metadataIndex(),
+                        state.user()));
         return Optional.empty();
     }
 

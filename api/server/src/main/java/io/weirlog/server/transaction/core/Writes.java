@@ -16,18 +16,21 @@ final class Writes {
     private final SpareProducerId spare;
     private final Transitions transitions;
     private final Endings endings;
+    private final Eviction eviction;
 
     Writes(
             TransactionConfig config,
             TransactionStore store,
             SpareProducerId spare,
             Transitions transitions,
-            Endings endings) {
+            Endings endings,
+            Eviction eviction) {
         this.config = config;
         this.store = store;
         this.spare = spare;
         this.transitions = transitions;
         this.endings = endings;
+        this.eviction = eviction;
     }
 
     /// Empty unless a request was committed under that id.
@@ -41,7 +44,10 @@ final class Writes {
     /// An empty answer means that the request has to wait for the end of a transaction of `begin.id`.
     Optional<TransactionReply> begin(TransactionRequest.BeginWrite begin, Changes changes) {
         var write = begin.write();
-        var answer = find(write).or(() -> endings.refusal(begin.partitions()));
+        // The commit must not fail for want of memory, so the user only needs to be below its share now.
+        var answer = find(write)
+                .or(() -> endings.refusal(begin.partitions()))
+                .or(() -> eviction.makeRoom(begin.user(), 1, changes));
         if (answer.isPresent()) {
             return answer;
         }
@@ -92,7 +98,8 @@ final class Writes {
                 store.find(writer).flatMap(TransactionState::last),
                 Optional.empty(),
                 changes.now().wallMillis(),
-                0);
+                0,
+                begin.user());
         return transitions
                 .open(writer, state, begin.partitions(), Optional.of(begin.write()), changes)
                 .<TransactionReply>map(refused -> refused)
@@ -123,9 +130,8 @@ final class Writes {
         if (!transitions.end(id, state, Outcome.COMMIT, EndCause.PRODUCER, true, changes)) {
             return Optional.of(Refusals.noProducerId());
         }
-        changes.put(new TransactionRecord.WriteCommitted(new CommittedWrite(commit.write(), commit.records())));
-        changes.endPart();
-        forgetSurplus(changes);
+        changes.put(new TransactionRecord.WriteCommitted(new CommittedWrite(
+                commit.write(), commit.records(), changes.now().wallMillis(), state.user())));
         return commit.waitMillis() > 0
                 ? Optional.empty()
                 : Optional.of(new Ended(store.existing(id).producer(), false));
@@ -148,18 +154,8 @@ final class Writes {
     /// Whether these very records were committed, and not those of another attempt at the request.
     private boolean isKept(TransactionRequest.CommitWrite commit) {
         return store.committed(commit.write().request())
-                .equals(Optional.of(new CommittedWrite(commit.write(), commit.records())));
-    }
-
-    private void forgetSurplus(Changes changes) {
-        while (store.writes() > config.writesRememberedMax()
-                || store.writtenParts() > TransactionConfig.WRITTEN_PARTS_MAX) {
-            var oldest = store.oldestWrite();
-            if (oldest.isEmpty()) {
-                return;
-            }
-            changes.put(new TransactionRecord.WriteForgotten(oldest.get()));
-            changes.endPart();
-        }
+                .filter(kept ->
+                        kept.key().equals(commit.write()) && kept.records().equals(commit.records()))
+                .isPresent();
     }
 }

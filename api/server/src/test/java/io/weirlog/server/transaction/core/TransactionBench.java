@@ -16,6 +16,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// One machine with a clock that tests turn, and everything that it has written.
 final class TransactionBench {
@@ -38,12 +39,19 @@ final class TransactionBench {
     private long producerIdsEnd = Long.MAX_VALUE;
 
     TransactionBench() {
-        this(TransactionConfig.DEFAULT);
+        this(SomeConfigs.AMPLE);
     }
 
     TransactionBench(TransactionConfig config) {
+        this(config, List.of());
+    }
+
+    /// Loads the log of another coordinator.
+    TransactionBench(TransactionConfig config, List<TransactionRecord> records) {
         this.config = config;
-        machine = new TransactionMachine(config);
+        machine = new TransactionMachine(config, config::partitionBytesMax);
+        log.addAll(records);
+        records.forEach(machine::replay);
         begin(1);
     }
 
@@ -67,22 +75,32 @@ final class TransactionBench {
     /// Another coordinator takes over: it knows what is in the log, or in what compaction has left of it.
     void failOver() {
         var former = machine.records();
-        for (var records : List.of(log, compacted(log))) {
-            machine = new TransactionMachine(config);
+        for (var records : List.of(log, mixed(log.size() / 3), mixed(log.size() / 2), compacted(log))) {
+            machine = new TransactionMachine(config, config::partitionBytesMax);
             records.forEach(machine::replay);
             assertEquals(former, machine.records());
         }
         begin(1);
     }
 
-    static List<TransactionRecord> compacted(List<TransactionRecord> log) {
+    /// The log of a replica that copied the beginning before compaction, and the rest with its tombstones after it.
+    private List<TransactionRecord> mixed(int copied) {
+        return Stream.concat(log.subList(0, copied).stream(), latest(log.subList(copied, log.size())))
+                .toList();
+    }
+
+    private static Stream<TransactionRecord> latest(List<TransactionRecord> log) {
         Map<Object, TransactionRecord> latest = new java.util.LinkedHashMap<>();
         for (var record : log) {
             var key = key(record);
             latest.remove(key);
             latest.put(key, record);
         }
-        return latest.values().stream()
+        return latest.values().stream();
+    }
+
+    static List<TransactionRecord> compacted(List<TransactionRecord> log) {
+        return latest(log)
                 .filter(record -> !(record instanceof TransactionRecord.IdRemoved
                         || record instanceof TransactionRecord.WriteForgotten))
                 .toList();
@@ -167,7 +185,7 @@ final class TransactionBench {
     }
 
     static TransactionRequest.Init init(Optional<Producer> owner, Optional<UUID> request) {
-        return new TransactionRequest.Init(ID, TIMEOUT_MILLIS, owner, request, 0);
+        return new TransactionRequest.Init(ID, TIMEOUT_MILLIS, owner, request, 0, "ann");
     }
 
     void write(Producer producer, int... partitions) {

@@ -71,7 +71,8 @@ class TransactionMachineTest {
         var old = bench.init();
         bench.write(old, 1, 2);
         var request = Optional.of(new UUID(5, 6));
-        var waiting = bench.send(new TransactionRequest.Init(ID, TIMEOUT_MILLIS, Optional.empty(), request, 1_000));
+        var waiting =
+                bench.send(new TransactionRequest.Init(ID, TIMEOUT_MILLIS, Optional.empty(), request, 1_000, "ann"));
         assertEquals(RefusalReason.FENCED, bench.refusal(confirm(old, true, 1)));
         assertEquals(RefusalReason.FENCED, bench.refusal(end(old, Outcome.COMMIT)));
         assertEquals(RefusalReason.FENCED, bench.refusal(end(old, Outcome.ABORT)));
@@ -207,7 +208,7 @@ class TransactionMachineTest {
         bench.withoutProducerIds();
         var _ = bench.init();
         var request = new TransactionRequest.Init(
-                new TransactionalId("b"), TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 0);
+                new TransactionalId("b"), TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 0, "ann");
         assertEquals(RefusalReason.NO_PRODUCER_ID, bench.refusal(request));
         assertEquals(RefusalReason.UNKNOWN_ID, bench.refusal(new TransactionRequest.Describe(request.id())));
         bench.withProducerIds();
@@ -306,12 +307,13 @@ class TransactionMachineTest {
             assertEquals(
                     RefusalReason.INVALID_ID,
                     bench.refusal(new TransactionRequest.Init(
-                            new TransactionalId(id), TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 0)));
+                            new TransactionalId(id), TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 0, "ann")));
         }
         for (var millis : List.of(0, -1, 3_600_001)) {
             assertEquals(
                     RefusalReason.INVALID_TIMEOUT,
-                    bench.refusal(new TransactionRequest.Init(ID, millis, Optional.empty(), Optional.empty(), 0)));
+                    bench.refusal(
+                            new TransactionRequest.Init(ID, millis, Optional.empty(), Optional.empty(), 0, "ann")));
         }
         assertEquals(RefusalReason.INVALID_REQUEST, bench.refusal(confirm(new Producer(0, (short) 0), true)));
         assertEquals(List.of(), bench.log);
@@ -354,13 +356,20 @@ class TransactionMachineTest {
     }
 
     @Test
-    void idsAreLimited() {
-        var small = new TransactionBench(new TransactionConfig(1, 1, 2, 60_000, 1_000_000));
-        small.init();
-        assertEquals(
-                RefusalReason.LIMIT_REACHED,
-                small.refusal(new TransactionRequest.Init(
-                        new TransactionalId("b"), 1, Optional.empty(), Optional.empty(), 0)));
+    void onlyAnIdleIdCanBeDeleted() {
+        var delete = new TransactionRequest.Delete(ID);
+        var producer = bench.init();
+        bench.write(producer, 1);
+        assertEquals(RefusalReason.IN_PROGRESS, bench.refusal(delete));
+        var next = bench.commit(producer);
+        assertEquals(RefusalReason.IN_PROGRESS, bench.refusal(delete));
+        bench.writeMarkers();
+        var _ = bench.ask(TransactionReply.Done.class, delete);
+        bench.failOver();
+        assertEquals(RefusalReason.UNKNOWN_ID, bench.refusal(delete));
+        assertEquals(RefusalReason.UNKNOWN_ID, bench.refusal(confirm(next, true, 1)));
+        assertTrue(bench.init().id() != next.id());
+        assertEquals(RefusalReason.FENCED, bench.refusal(confirm(next, true, 1)));
     }
 
     /// A program that recovers reads what its predecessor committed as soon as it has its answer.
@@ -372,8 +381,8 @@ class TransactionMachineTest {
         var records = bench.log.size();
         assertEquals(RefusalReason.ENDING, bench.refusal(init(Optional.empty(), Optional.of(new UUID(5, 6)))));
         assertEquals(records, bench.log.size(), "a refusal uses no epoch");
-        var waiting =
-                bench.send(new TransactionRequest.Init(ID, TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 1_000));
+        var waiting = bench.send(
+                new TransactionRequest.Init(ID, TIMEOUT_MILLIS, Optional.empty(), Optional.empty(), 1_000, "ann"));
         assertEquals(Optional.empty(), bench.reply(waiting));
         bench.writeMarkers();
         assertEquals(Optional.of(new TransactionReply.Initialized(old.next().next())), bench.reply(waiting));

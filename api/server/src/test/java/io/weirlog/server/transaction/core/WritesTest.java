@@ -13,17 +13,15 @@ import io.weirlog.server.transaction.core.TransactionReply.WriteDone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class WritesTest {
     private static final List<WrittenRecords> WRITTEN =
             List.of(new WrittenRecords(new TopicPartition(TOPIC, 1), 77, 3, 5));
 
-    private final TransactionBench bench = new TransactionBench(new TransactionConfig(10, 3, 2, 60_000, 1_000_000));
+    private final TransactionBench bench =
+            new TransactionBench(new TransactionConfig(1 << 20, 3, 60_000, 60_000, 1_000_000));
 
     private static WriteKey key(int number) {
         return new WriteKey(new UUID(0, number), 100 + number);
@@ -31,7 +29,7 @@ class WritesTest {
 
     private static TransactionRequest.BeginWrite begin(WriteKey write) {
         return new TransactionRequest.BeginWrite(
-                new TransactionalId("__write-" + write.request()), write, 5_000, partitions(1, 2), 0);
+                new TransactionalId("__write-" + write.request()), write, 5_000, partitions(1, 2), 0, "ann");
     }
 
     private static TransactionRequest.CommitWrite commit(WriteBegun begun, WriteKey write) {
@@ -127,33 +125,6 @@ class WritesTest {
         var _ = bench.ask(WriteBegun.class, begin(key(4)));
     }
 
-    /// Each alone is within its bounds.
-    @Test
-    void allTogetherHaveOnlySoManyPartitions() {
-        var large = new TransactionBench();
-        var all = IntStream.range(0, TransactionConfig.PARTITIONS_MAX)
-                .mapToObj(number -> new TopicPartition(TransactionBench.LARGE_TOPIC, number))
-                .collect(Collectors.toCollection(TreeSet::new));
-        for (int number = 0; number < 100; number++) {
-            var write = key(number);
-            var id = TransactionalId.ofWriter(write.request());
-            var _ = large.ask(WriteBegun.class, new TransactionRequest.BeginWrite(id, write, 5_000, all, 0));
-        }
-        assertEquals(RefusalReason.LIMIT_REACHED, large.refusal(begin(key(100))));
-    }
-
-    @Test
-    void theOldestAnswersAreForgotten() {
-        for (int number = 1; number <= 3; number++) {
-            write(key(number));
-            bench.writeMarkers();
-        }
-        bench.failOver();
-        var _ = bench.ask(WriteDone.class, begin(key(3)));
-        var _ = bench.ask(WriteDone.class, begin(key(2)));
-        var _ = bench.ask(WriteBegun.class, begin(key(1)));
-    }
-
     /// Its commit would keep no answer.
     @Test
     void nobodyElseCommitsForABroker() {
@@ -163,8 +134,8 @@ class WritesTest {
                 bench.refusal(new TransactionRequest.End(begun.writer(), begun.producer(), Outcome.COMMIT, true, 0)));
         assertEquals(
                 RefusalReason.INVALID_ID,
-                bench.refusal(
-                        new TransactionRequest.Init(begun.writer(), 1_000, Optional.empty(), Optional.empty(), 0)));
+                bench.refusal(new TransactionRequest.Init(
+                        begun.writer(), 1_000, Optional.empty(), Optional.empty(), 0, "ann")));
     }
 
     /// Each of the Writes goes to partitions 1 and 2, and only 2 takes no markers.
@@ -186,7 +157,7 @@ class WritesTest {
         assertTrue(refused.message().contains(partitions(2).first().toString()), refused::message);
         var _ = large.ask(WriteDone.class, begin(key(0)));
         var healthy = new TransactionRequest.BeginWrite(
-                TransactionalId.ofWriter(key(101).request()), key(101), 5_000, partitions(1), 0);
+                TransactionalId.ofWriter(key(101).request()), key(101), 5_000, partitions(1), 0, "ann");
         var _ = large.ask(WriteBegun.class, healthy);
 
         large.send(new TransactionRequest.MarkersWritten(

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /// The coordinators of one partition of `__transactions`, one after the other, as their runtime runs them: an answer is
 /// given once what it rests on is committed, and a new coordinator knows all that was committed, and perhaps more.
 final class SimCoordinators {
-    private static final TransactionConfig CONFIG = new TransactionConfig(50, 3, 40, 60_000, 86_400_000L);
+    private static final TransactionConfig CONFIG = new TransactionConfig(128 << 10, 3, 60_000, 60_000, 86_400_000L);
 
     private final TransactionSim sim;
     private final List<List<TransactionRecord>> log = new ArrayList<>();
@@ -43,7 +43,7 @@ final class SimCoordinators {
     }
 
     private final class Life {
-        private final TransactionMachine machine = new TransactionMachine(CONFIG);
+        private final TransactionMachine machine = new TransactionMachine(CONFIG, CONFIG::partitionBytesMax);
         private final Map<RequestNumber, Consumer<Optional<TransactionReply>>> calls = new HashMap<>();
         private long numbers;
         private long ticks;
@@ -52,7 +52,7 @@ final class SimCoordinators {
         Life() {
             var all = log.stream().flatMap(List::stream).toList();
             replica(all).forEach(machine::replay);
-            var whole = new TransactionMachine(CONFIG);
+            var whole = new TransactionMachine(CONFIG, CONFIG::partitionBytesMax);
             all.forEach(whole::replay);
             if (!whole.records().equals(machine.records())) {
                 throw new SimViolation("a compacted log replays to another state");
@@ -112,7 +112,7 @@ final class SimCoordinators {
 
         private void checkReplay() {
             if (sim.random().nextInt(500) == 0) {
-                var replayed = new TransactionMachine(CONFIG);
+                var replayed = new TransactionMachine(CONFIG, CONFIG::partitionBytesMax);
                 log.stream().flatMap(List::stream).forEach(replayed::replay);
                 if (!replayed.records().equals(machine.records())) {
                     throw new SimViolation("the log replays to another state");

@@ -26,7 +26,7 @@ final class SimProducer {
 
     private void init(UUID request) {
         var init = new TransactionRequest.Init(
-                id, TransactionSim.TIMEOUT_MILLIS, Optional.empty(), Optional.of(request), 100);
+                id, TransactionSim.TIMEOUT_MILLIS, Optional.empty(), Optional.of(request), 100, "ann");
         sim.ask(init, reply -> {
             if (reply.isPresent() && reply.get() instanceof TransactionReply.Initialized(var producer)) {
                 begin(producer);

@@ -68,7 +68,12 @@ final class SimWriter {
         var key = new WriteKey(new UUID(number, which), which);
         var partitions = new TreeSet<>(List.of(sim.anyPartition().id, sim.anyPartition().id, sim.anyPartition().id));
         var begin = new TransactionRequest.BeginWrite(
-                new TransactionalId("__write-" + key.request()), key, TransactionSim.TIMEOUT_MILLIS, partitions, 100);
+                new TransactionalId("__write-" + key.request()),
+                key,
+                TransactionSim.TIMEOUT_MILLIS,
+                partitions,
+                100,
+                "ann");
         sim.ask(begin, reply -> {
             if (reply.isEmpty()) {
                 return;

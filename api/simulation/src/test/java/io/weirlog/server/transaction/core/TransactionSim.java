@@ -190,6 +190,8 @@ final class TransactionSim {
                             INVALID_ID,
                             INVALID_TIMEOUT,
                             INVALID_REQUEST,
+                            IN_PROGRESS,
+                            SHARE_FULL,
                             LIMIT_REACHED -> false;
                 };
     }

@@ -1,0 +1,69 @@
+package io.weirlog.server.transaction.core;
+
+import io.weirlog.server.coordinator.MemoryShares;
+import java.util.Comparator;
+import java.util.Optional;
+
+/// Forgets entries of one kind when a user's share is used up.
+///
+/// A user displaces only its own entries and those of users who hold more, so busy users converge on equal shares.
+/// Entries of an older version name no user, and go first.
+final class Eviction {
+    private final Holdings holdings;
+    private final MemoryShares shares;
+    private final String what;
+
+    /// @param what names the kind in a refusal
+    Eviction(Holdings holdings, String what) {
+        this.holdings = holdings;
+        this.shares = holdings.shares();
+        this.what = what;
+    }
+
+    /// Returns the refusal if the user cannot get that much more. A step that has forgotten as many entries as a step
+    /// may has freed more than the user takes, so the user is admitted.
+    Optional<TransactionReply.Refused> makeRoom(String user, long bytes, Changes changes) {
+        while (!shares.admits(user, bytes) && !changes.isLarge()) {
+            if (!forgetOne(user, changes)) {
+                return Optional.of(Refusals.shareFull(shares, user, bytes, what));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Whether a user holds more than its share, as after an upgrade or with a smaller heap.
+    boolean hasSurplus() {
+        return shares.largestUser()
+                .filter(user -> shares.heldBy(user) > shares.shareOf(user))
+                .isPresent();
+    }
+
+    /// Forgets some of the surplus, and returns whether another step can forget more.
+    boolean trim(Changes changes) {
+        while (hasSurplus()) {
+            if (changes.isLarge()) {
+                return true;
+            }
+            if (!forgetOne(shares.largestUser().orElseThrow(), changes)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    private boolean forgetOne(String user, Changes changes) {
+        var now = changes.now().wallMillis();
+        var held = shares.heldBy(user);
+        var removal = holdings.removal(MemoryShares.UNKNOWN_USER, now)
+                .or(() -> holdings.users().stream()
+                        .filter(one -> shares.heldBy(one) >= held
+                                && holdings.removal(one, now).isPresent())
+                        .max(Comparator.comparingLong(shares::heldBy))
+                        .flatMap(one -> holdings.removal(one, now)));
+        removal.ifPresent(record -> {
+            changes.put(record);
+            changes.endPart();
+        });
+        return removal.isPresent();
+    }
+}

@@ -1,0 +1,16 @@
+package io.weirlog.server.transaction.core;
+
+import io.weirlog.server.coordinator.MemoryShares;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/// One kind of state that is counted by user, and can be forgotten to make room.
+interface Holdings {
+    MemoryShares shares();
+
+    /// The users who have entries that may become forgettable.
+    SortedSet<String> users();
+
+    /// The record that forgets the user's least valuable entry; empty if none is safe to forget.
+    Optional<TransactionRecord> removal(String user, long wallMillis);
+}
