@@ -30,8 +30,7 @@ public record QuorumDescription(
         /// Whether it answers and has almost all of the log; false without progress. One that answers and takes no
         /// entry has none, however short the log is.
         public boolean isInSync() {
-            return VoterRules.isWell(this)
-                    && progress.filter(known -> known.matchEnd() > 0).isPresent();
+            return VoterRules.isWell(this);
         }
     }
 

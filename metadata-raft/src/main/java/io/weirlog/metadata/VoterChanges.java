@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Carries out the changes that [VoterRules] allow, one at a time.
 final class VoterChanges {
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(5);
+    private static final long LOOK_MILLIS = 50;
 
     private final RatisNode node;
     private final Executor executor;
@@ -59,7 +61,17 @@ final class VoterChanges {
     }
 
     private CompletableFuture<MembershipResult> alone(Change change) {
+        return alone(change, VoterRules.SILENCE_MAX.toMillis());
+    }
+
+    /// @param waitMillisMax for the first answers of the voters, right after an election
+    private CompletableFuture<MembershipResult> alone(Change change, long waitMillisMax) {
         var quorum = node.describe();
+        if (waitMillisMax > 0 && VoterRules.awaitsFirstAnswer(quorum)) {
+            var later = CompletableFuture.delayedExecutor(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return CompletableFuture.runAsync(() -> {}, later)
+                    .thenComposeAsync(_ -> alone(change, waitMillisMax - LOOK_MILLIS), executor);
+        }
         if (!(node.role() instanceof QuorumRole.Active)) {
             var leader = quorum.leader().filter(id -> !id.equals(quorum.self()));
             return CompletableFuture.completedFuture(new MembershipResult.NotActive(leader));

@@ -94,11 +94,22 @@ final class VoterRules {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /// A voter counts only once it has confirmed an entry in this term. Until then its last contact is the time of the
+    /// election, and a short log shows no lag.
     static boolean isWell(Member voter) {
         return voter.progress()
+                .filter(progress -> progress.matchEnd() > 0)
                 .filter(progress ->
                         progress.lastContact().compareTo(SILENCE_MAX) <= 0 && progress.lagEntries() <= LAG_ENTRIES_MAX)
                 .isPresent();
+    }
+
+    /// Whether a voter has not answered in this term, and still has time to. A verdict would then take it for dead.
+    static boolean awaitsFirstAnswer(QuorumDescription quorum) {
+        return quorum.voters().stream()
+                .flatMap(voter -> voter.progress().stream())
+                .anyMatch(progress ->
+                        progress.matchEnd() == 0 && progress.lastContact().compareTo(SILENCE_MAX) <= 0);
     }
 
     private static Set<BrokerId> ids(List<Member> voters) {

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -142,5 +143,21 @@ class VoterRulesTest {
                         () -> "seed " + seed + ": " + given);
             }
         }
+    }
+
+    /// Raft starts the contact time of every voter at the election, and a short log leaves no room for lag.
+    @Test
+    void aVoterThatHasNotAnsweredInThisTermIsNotCountedOn() {
+        var voters = IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> new Member(
+                        new BrokerId(id),
+                        endpoint(id),
+                        Optional.of(new Progress(id == 3 ? 0 : 9, 9, id == 3 ? 9 : 0, Duration.ofMillis(400)))))
+                .toList();
+        var quorum = new QuorumDescription(new BrokerId(1), Optional.of(new BrokerId(1)), 3, 9, 9, voters, List.of());
+
+        assertInstanceOf(Verdict.Forbidden.class, VoterRules.remove(quorum, new BrokerId(2)));
+        assertInstanceOf(Verdict.Forbidden.class, VoterRules.add(quorum, new BrokerId(4), endpoint(4)));
+        assertInstanceOf(Verdict.Allowed.class, VoterRules.remove(quorum, new BrokerId(3)));
     }
 }
