@@ -81,6 +81,8 @@ final class MeterGroup implements RatisMetricRegistry {
     @Override
     public <T> void gauge(String name, Supplier<Supplier<T>> gaugeSupplier) {
         var value = gaugeSupplier.get();
+        // Ratis registers a leader's gauges in each term. The registry would keep the first, and warn.
+        remove(name);
         kept(
                 name,
                 Gauge.builder(meterName(name), () -> value.get() instanceof Number number ? number : Double.NaN)
