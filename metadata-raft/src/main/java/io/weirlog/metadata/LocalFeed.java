@@ -104,6 +104,31 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
         }
     }
 
+    /// As [#publish], for one of two sources that each deliver the whole log in order. The first to bring a change
+    /// publishes it.
+    public void publishIfNewer(MetadataState state, List<MetadataEvent> events) {
+        lock.lock();
+        try {
+            if (state.index() > image.index()) {
+                publish(state, events);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// As [#reset], unless another source has already published later changes.
+    public void resetUnlessOlder(MetadataState state) {
+        lock.lock();
+        try {
+            if (state.index() >= image.index()) {
+                reset(state);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private static void enqueue(Queue queue, Change change) {
         queue.due = true;
         if (queue.stale) {

@@ -152,6 +152,11 @@ public final class MetadataQuorum implements AutoCloseable {
         return status.failure().copy();
     }
 
+    /// How long this member has been waiting for an entry to reach its disk; 0 if it waits for none.
+    public long flushWaitMillis() {
+        return node.flushWaitMillis();
+    }
+
     /// The port that this member listens on for other voters.
     public int raftPort() {
         return node.port();
@@ -189,12 +194,12 @@ public final class MetadataQuorum implements AutoCloseable {
 
         @Override
         public void restored(MetadataState state) {
-            feed.reset(state);
+            feed.resetUnlessOlder(state);
         }
 
         @Override
         public void applied(Applied applied) {
-            feed.publish(applied.state(), applied.events());
+            feed.publishIfNewer(applied.state(), applied.events());
         }
 
         @Override

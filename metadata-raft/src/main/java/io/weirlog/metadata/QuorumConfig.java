@@ -32,16 +32,34 @@ public record QuorumConfig(
 
     public record Voter(BrokerId id, Endpoint address) {}
 
+    /// @param electionMillis a voter that hears no leader stands for election after half of it to all of it
+    /// @param flushMillis a leader hands over if an entry takes longer to reach its disk, and the others are faster
+    public record Timeouts(int electionMillis, int flushMillis) {
+        public static final Timeouts DEFAULT = new Timeouts(400, 1_500);
+    }
+
     /// @param snapshotEntries log entries between two snapshots
     /// @param logSegmentBytesMax size at which the log begins a new file
     /// @param proposalTimeout how long a proposal may take before its outcome is given up on
     /// @param stateCheckEntries log entries between two comparisons of the voters' states
     public record Tuning(
-            long snapshotEntries, int logSegmentBytesMax, Duration proposalTimeout, long stateCheckEntries) {
+            long snapshotEntries,
+            int logSegmentBytesMax,
+            Duration proposalTimeout,
+            long stateCheckEntries,
+            Timeouts timeouts) {
         public static final Tuning DEFAULT = new Tuning(50_000, 8 << 20, Duration.ofSeconds(10));
 
         public Tuning(long snapshotEntries, int logSegmentBytesMax, Duration proposalTimeout) {
             this(snapshotEntries, logSegmentBytesMax, proposalTimeout, 10_000);
+        }
+
+        public Tuning(long snapshotEntries, int logSegmentBytesMax, Duration proposalTimeout, long stateCheckEntries) {
+            this(snapshotEntries, logSegmentBytesMax, proposalTimeout, stateCheckEntries, Timeouts.DEFAULT);
+        }
+
+        public Tuning with(Timeouts changed) {
+            return new Tuning(snapshotEntries, logSegmentBytesMax, proposalTimeout, stateCheckEntries, changed);
         }
 
         public Tuning {

@@ -36,6 +36,10 @@ final class QuorumMeters implements AutoCloseable {
                 () -> node.role() instanceof QuorumRole.Active ? 1 : 0);
         gauge("weirlog.metadata.term", "The newest election known here", () -> quorum(QuorumDescription::term));
         gauge(
+                "weirlog.metadata.election.timeout.seconds",
+                "The election timeout in force, which grows while elections keep failing",
+                () -> seconds(node.electionTimeout()));
+        gauge(
                 "weirlog.metadata.voters",
                 "How many nodes vote",
                 () -> quorum(quorum -> quorum.voters().size()));

@@ -50,6 +50,27 @@ class LocalFeedTest {
     }
 
     @Test
+    void twoSourcesPublishEachChangeOnceAndNeverGoBack() throws Exception {
+        feed.subscribe(heard);
+        apply(Commands.create("first", 1, 1));
+        heard.await("first");
+        var second = MetadataMachine.apply(state, state.index() + 1, Commands.create("second", 1, 1));
+        var third = MetadataMachine.apply(second.state(), state.index() + 2, Commands.create("third", 1, 1));
+        var fourth = MetadataMachine.apply(third.state(), state.index() + 3, Commands.create("fourth", 1, 1));
+
+        feed.publishIfNewer(second.state(), second.events());
+        feed.publishIfNewer(third.state(), third.events());
+        feed.resetUnlessOlder(state);
+        feed.publishIfNewer(second.state(), second.events());
+        assertEquals(third.state().index(), feed.image().index());
+        feed.publishIfNewer(third.state(), third.events());
+        feed.publishIfNewer(fourth.state(), fourth.events());
+
+        heard.await("fourth");
+        assertEquals(1, heard.snapshots);
+    }
+
+    @Test
     void aResetIsASnapshot() throws Exception {
         feed.subscribe(heard);
         apply(Commands.create("first", 1, 1));

@@ -68,6 +68,8 @@ public final class RatisNode implements AutoCloseable {
     private final RaftServer server;
     private final RatisMembership membership;
     private final VoterConnections connections;
+    private final VoterRequests requests;
+    private final VoterWatch watch;
     /// Ratis answers while it holds locks, and waits for other threads of its own when it is asked: who asks again
     /// from within an answer would stop this member for good. So answers are passed on here, in their order. The
     /// thread ends by itself.
@@ -111,8 +113,8 @@ public final class RatisNode implements AutoCloseable {
         tls.ifPresent(secured -> GrpcConfigKeys.TLS.setConf(parameters, secured));
         var own = raftDirectory.resolve(config.clusterId().toString());
         FormerWrites.makeDurable(own.resolve("current"));
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, new PeersOnly(tls, new VoterRequests(ownId, own, this::syncedIndex)));
+        this.requests = new VoterRequests(ownId, own, this::syncedIndex);
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, new PeersOnly(tls, requests));
         this.server = RaftServer.newBuilder()
                 .setServerId(ownId)
                 .setGroup(group)
@@ -124,6 +126,7 @@ public final class RatisNode implements AutoCloseable {
                 .build();
         this.membership = new RatisMembership(server, group.getGroupId(), ownId, answers);
         this.connections = VoterConnections.watch(server, group.getGroupId());
+        this.watch = new VoterWatch(membership, config.tuning().timeouts());
     }
 
     /// Starts a member that keeps its state in `raftDirectory`.
@@ -143,6 +146,7 @@ public final class RatisNode implements AutoCloseable {
         }
         try {
             node.server.start();
+            node.watch.start(node.server.getDivision(node.group.getGroupId()));
             node.machine.tellRole();
             return node;
         } catch (IOException | RuntimeException e) {
@@ -237,6 +241,16 @@ public final class RatisNode implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("the log is closed, and nothing more is acknowledged", e);
         }
+    }
+
+    /// How long this member has been waiting for an entry to reach its disk; 0 if it waits for none.
+    public long flushWaitMillis() {
+        return watch.flushWaitMillis();
+    }
+
+    /// The election timeout in force, which grows while elections keep failing.
+    public Duration electionTimeout() {
+        return watch.electionTimeout();
     }
 
     /// The voters, as far as this member knows them.
@@ -373,6 +387,8 @@ public final class RatisNode implements AutoCloseable {
 
     private void closeServer() {
         connections.close();
+        watch.close();
+        requests.close();
         try {
             // The server would close it on another thread, whose waiting for the log's writer could not be seen.
             division().ifPresent(RaftServer.Division::close);

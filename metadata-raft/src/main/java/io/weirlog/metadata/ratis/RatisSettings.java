@@ -33,7 +33,7 @@ final class RatisSettings {
         var properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(raftDirectory.toFile()));
         network(properties, config);
-        elections(properties, config.isAlone());
+        elections(properties, config.isAlone(), config.tuning().timeouts().electionMillis());
         log(properties, config.tuning());
         snapshots(properties, config.tuning());
         return properties;
@@ -57,19 +57,20 @@ final class RatisSettings {
                 .build();
     }
 
-    private static void elections(RaftProperties properties, boolean single) {
-        // Below 200 ms a busy machine elects without need.
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(200));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(400));
+    private static void elections(RaftProperties properties, boolean single, int timeoutMillis) {
+        // These two hold until VoterWatch takes over.
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeoutMillis / 2));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(timeoutMillis));
+        long roundMillis = Math.max(1_000, timeoutMillis);
         // Several voters start at different times: the first waits for the others. A single one waits for nobody; but
         // others may have joined it since, and this is also how long it waits for their votes.
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(single ? 30 : 1_000));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(single ? 60 : 2_000));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(single ? 30 : roundMillis));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(single ? 60 : 2 * roundMillis));
         // How long a node that joins may be silent before the change is given up.
         RaftServerConfigKeys.setStagingTimeout(properties, millis(5_000));
         // With it, being without a leader is told at the second vain election.
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, millis(1));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(1_000));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(roundMillis));
         // The default of 10 s keeps a leader that lost its majority from standing for election again for as long.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(500));
         // After a pause of the process (by default one of a minute) Ratis would close itself: it steps down, that is

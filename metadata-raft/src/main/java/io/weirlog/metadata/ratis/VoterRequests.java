@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -36,14 +37,21 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /// - A voter takes what is meant for another one, as where two come back with each other's addresses. A leader
 ///   would count its answers for both, and the other one would hear of nothing for as long as the connection holds.
 /// - A follower that is sent an entry again before it has written it acknowledges it at once.
+/// - A voter that stops logs an error for each message that still arrives.
 final class VoterRequests implements ServerInterceptor {
     private static final long NOTHING = -1;
     private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long WRITE_SECONDS_MAX = 10;
+    private static final long CLOSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RaftPeerId self;
     private final Path directory;
     private final LongSupplier syncedIndex;
+
+    /// Messages that are being handed to Ratis.
+    private final AtomicInteger inFlight = new AtomicInteger();
+
+    private volatile boolean closed;
 
     /// @param directory where Ratis keeps this voter's votes, log and snapshots, in directories of their own
     /// @param syncedIndex of the last entry that is on disk
@@ -69,25 +77,65 @@ final class VoterRequests implements ServerInterceptor {
                         && append.getMatchIndex() > NOTHING) {
                     awaitSynced(append.getMatchIndex());
                 }
-                super.sendMessage(answer);
+                send(answer);
+            }
+
+            // A refusal may end the call while Ratis still answers earlier messages on its own threads.
+            private boolean ended;
+
+            private synchronized void send(R answer) {
+                if (!ended) {
+                    super.sendMessage(answer);
+                }
+            }
+
+            @Override
+            public synchronized void sendHeaders(Metadata sent) {
+                if (!ended) {
+                    super.sendHeaders(sent);
+                }
+            }
+
+            @Override
+            public synchronized void close(Status status, Metadata trailers) {
+                if (!ended) {
+                    ended = true;
+                    super.close(status, trailers);
+                }
             }
         };
         return new SimpleForwardingServerCallListener<>(next.startCall(answering, headers)) {
             private boolean refused;
 
             @Override
-            @SuppressWarnings("unchecked") // What is put in the place of a message is of its own type.
             public void onMessage(Q message) {
                 if (refused) {
                     return;
                 }
-                if (isForAnother(message)) {
-                    refused = true;
-                    var reason = "this is controller " + self + ", and another one was meant";
-                    call.close(Status.FAILED_PRECONDITION.withDescription(reason), new Metadata());
-                    return;
+                inFlight.incrementAndGet();
+                try {
+                    take(message);
+                } finally {
+                    inFlight.decrementAndGet();
                 }
-                super.onMessage(message instanceof AppendEntriesRequestProto append ? (Q) vouched(append) : message);
+            }
+
+            @SuppressWarnings("unchecked") // What is put in the place of a message is of its own type.
+            private void take(Q message) {
+                if (closed) {
+                    refuse(Status.UNAVAILABLE.withDescription("controller " + self + " stops"));
+                } else if (isForAnother(message)) {
+                    refuse(Status.FAILED_PRECONDITION.withDescription(
+                            "this is controller " + self + ", and another one was meant"));
+                } else {
+                    super.onMessage(
+                            message instanceof AppendEntriesRequestProto append ? (Q) vouched(append) : message);
+                }
+            }
+
+            private void refuse(Status status) {
+                refused = true;
+                answering.close(status, new Metadata());
             }
 
             @Override
@@ -97,6 +145,15 @@ final class VoterRequests implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    /// Refuses all further messages, and waits a moment for those in flight.
+    void close() {
+        closed = true;
+        long deadlineNanos = System.nanoTime() + CLOSE_NANOS_MAX;
+        while (inFlight.get() > 0 && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
     }
 
     /// The sender connects anew once it takes the other one for silent ([SilentVoters]).

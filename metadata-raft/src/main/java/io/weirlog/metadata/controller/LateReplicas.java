@@ -1,0 +1,145 @@
+package io.weirlog.metadata.controller;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.core.IsrChange;
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.core.TopicConfigs;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The active controller's decisions about replicas on disks that hang or are slow.
+///
+/// A replica is *outpaced* by an in-sync replica whose broker is in service and was just heard from, and whose disk
+/// is several times faster. Where all disks are slow alike, no replica is outpaced and nothing moves.
+///
+/// | its disk   | an outpaced replica                          | condition                                    |
+/// |------------|----------------------------------------------|----------------------------------------------|
+/// | late       | leaves the in-sync set, if it leads          |                                              |
+/// | late       | leaves the in-sync set, if it follows        | `min.insync.replicas` remain                 |
+/// | late       | is barred from joining                       |                                              |
+/// | recovering | is barred from joining                       | `min.insync.replicas` are in sync            |
+///
+/// A replica leaves by the command with which a failed one leaves, which every version applies alike. The bar is
+/// needed because a hung replica of an idle partition has every record, so its leader would take it back at once.
+/// Safety depends on neither: the metadata machine checks each change.
+public final class LateReplicas {
+    /// How many times faster another disk must be.
+    private static final int FASTER = 4;
+
+    private final long freshMillis;
+    private final Map<BrokerId, Report> reports = new TreeMap<>();
+    private final Set<BrokerId> proposing = new HashSet<>();
+
+    private record Report(
+            BrokerEpoch epoch, long atMillis, Map<TopicPartition, Long> delaysMillis, Set<TopicPartition> barred) {}
+
+    /// @param sessionMillis `broker.session.timeout.ms`
+    public LateReplicas(long sessionMillis) {
+        this.freshMillis = sessionMillis / 2;
+    }
+
+    /// Takes a broker's heartbeat. Returns the changes to propose in its name, at most those of one command; no more
+    /// are returned until [#proposalEnded].
+    public List<IsrChange> heard(
+            MetadataImage image, long nowMillis, BrokerId broker, BrokerEpoch epoch, List<DiskDelay> disks) {
+        if (!isRegistered(image, broker, epoch)) {
+            return List.of();
+        }
+        var report = new Report(epoch, nowMillis, new HashMap<>(), new TreeSet<>());
+        reports.put(broker, report);
+        var changes = new ArrayList<IsrChange>();
+        for (var disk : disks) {
+            for (var id : disk.partitions()) {
+                report.delaysMillis().put(id, disk.delayMillis());
+                var partition = image.partition(id).orElse(null);
+                if (disk.state() == DiskDelay.State.SLOW
+                        || partition == null
+                        || !isOutpaced(image, nowMillis, id, partition, disk.delayMillis())) {
+                    continue;
+                }
+                int spare = partition.inSyncReplicas().size() - minInSync(image, id, partition);
+                boolean late = disk.state() == DiskDelay.State.LATE;
+                if (late || spare >= 0) {
+                    report.barred().add(id);
+                }
+                boolean leads = partition.leader().equals(Optional.of(broker));
+                if (late && partition.inSyncReplicas().contains(broker) && (leads || spare > 0)) {
+                    // Leaders first: all writers wait for those.
+                    changes.add(leads ? 0 : changes.size(), leave(image, id, partition, broker));
+                }
+            }
+        }
+        return changes.isEmpty() || !proposing.add(broker)
+                ? List.of()
+                : List.copyOf(changes.subList(0, Math.min(changes.size(), MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX)));
+    }
+
+    /// The proposal for this broker has ended, whatever came of it.
+    public void proposalEnded(BrokerId broker) {
+        proposing.remove(broker);
+    }
+
+    /// The replicas that leaders should not take into in-sync sets now, by broker.
+    public Map<BrokerId, Set<TopicPartition>> barred(long nowMillis) {
+        var barred = new TreeMap<BrokerId, Set<TopicPartition>>();
+        reports.forEach((broker, report) -> {
+            if (!report.barred().isEmpty() && nowMillis - report.atMillis() < 2 * freshMillis) {
+                barred.put(broker, Collections.unmodifiableSet(report.barred()));
+            }
+        });
+        return barred;
+    }
+
+    /// This node is no longer the active controller.
+    public void deactivate() {
+        reports.clear();
+        proposing.clear();
+    }
+
+    private static boolean isRegistered(MetadataImage image, BrokerId id, BrokerEpoch epoch) {
+        return image.broker(id).filter(broker -> broker.epoch().equals(epoch)).isPresent();
+    }
+
+    /// A broker that has died reports no delay either, hence the age of the report.
+    private boolean isOutpaced(
+            MetadataImage image, long nowMillis, TopicPartition id, PartitionImage partition, long delayMillis) {
+        return partition.inSyncReplicas().stream().anyMatch(other -> {
+            var report = reports.get(other);
+            return report != null
+                    && nowMillis - report.atMillis() < freshMillis
+                    && image.broker(other)
+                            .filter(broker -> !broker.fenced() && broker.epoch().equals(report.epoch()))
+                            .isPresent()
+                    && report.delaysMillis().getOrDefault(id, 0L) < delayMillis / FASTER;
+        });
+    }
+
+    private static int minInSync(MetadataImage image, TopicPartition id, PartitionImage partition) {
+        var configs =
+                TopicConfigs.effective(image.topic(id.topicId()).orElseThrow().configs());
+        return Math.min(
+                configs.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
+                partition.settledReplicas().size());
+    }
+
+    private static IsrChange leave(MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId broker) {
+        var others = partition.inSyncReplicas().stream()
+                .filter(other -> !other.equals(broker))
+                .flatMap(other -> image.broker(other).stream())
+                .map(other -> new IsrChange.Member(other.id(), other.epoch()))
+                .toList();
+        return new IsrChange(id, partition.leaderEpoch(), partition.partitionEpoch(), others);
+    }
+}

@@ -1,0 +1,47 @@
+package io.weirlog.metadata.ratis;
+
+/// Decides a voter's election timeout. On starved machines a fixed one ends each term before its leader is heard.
+///
+/// | event                                                     | timeout                               |
+/// |-----------------------------------------------------------|---------------------------------------|
+/// | the third new term without a lasting leader, and each next | doubles, up to eight times the base   |
+/// | a leader has lasted for another [#LASTING_MILLIS]          | halves, down to the base              |
+///
+/// A voter without a majority begins no terms (pre-vote), so an outage does not slow down the election that ends it.
+final class ElectionBackoff {
+    static final long LASTING_MILLIS = 5_000;
+
+    /// An ordinary failover takes one term, and two after a split vote.
+    private static final int TERMS_FREE = 2;
+
+    private static final int FACTOR_MAX = 8;
+
+    private final int baseMillis;
+    private int factor = 1;
+    private long term;
+    private int termsWithoutLastingLeader;
+    private long ledSinceMillis;
+
+    ElectionBackoff(int baseMillis, long term, long nowMillis) {
+        this.baseMillis = baseMillis;
+        this.term = term;
+        this.ledSinceMillis = nowMillis;
+    }
+
+    /// Returns the timeout from now on. Several terms between two calls count as one: this voter was away.
+    int step(long nowMillis, long currentTerm, boolean knowsLeader) {
+        boolean isNewTerm = currentTerm > term;
+        term = currentTerm;
+        if (isNewTerm && ++termsWithoutLastingLeader > TERMS_FREE) {
+            factor = Math.min(FACTOR_MAX, factor * 2);
+        }
+        if (isNewTerm || !knowsLeader) {
+            ledSinceMillis = nowMillis;
+        } else if (nowMillis - ledSinceMillis >= LASTING_MILLIS) {
+            ledSinceMillis = nowMillis;
+            termsWithoutLastingLeader = 0;
+            factor = Math.max(1, factor / 2);
+        }
+        return baseMillis * factor;
+    }
+}

@@ -1,0 +1,125 @@
+package io.weirlog.metadata.ratis;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumDescription.Progress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Watches a voter's elections and flushes, and carries out what [ElectionBackoff] and [LateFlush] decide.
+final class VoterWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(VoterWatch.class);
+    private static final long LOOK_MILLIS = 100;
+    private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
+
+    private final RatisMembership membership;
+    private final QuorumConfig.Timeouts timeouts;
+    private final LateFlush flush;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("metadata-watch").factory());
+
+    private long lookedMillis = nowMillis();
+    private long nextHandOverMillis = lookedMillis;
+    private final AtomicBoolean asking = new AtomicBoolean();
+    private volatile long flushWaitMillis;
+    private volatile int electionMillis;
+
+    VoterWatch(RatisMembership membership, QuorumConfig.Timeouts timeouts) {
+        this.membership = membership;
+        this.timeouts = timeouts;
+        this.flush = new LateFlush(timeouts.flushMillis());
+        this.electionMillis = timeouts.electionMillis();
+    }
+
+    void start(RaftServer.Division division) {
+        var adjustable = AdjustableTimeouts.install(division);
+        var backoff = new ElectionBackoff(
+                timeouts.electionMillis(), division.getInfo().getCurrentTerm(), nowMillis());
+        var _ = timer.scheduleWithFixedDelay(
+                () -> look(division, backoff, adjustable), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    long flushWaitMillis() {
+        return flushWaitMillis;
+    }
+
+    Duration electionTimeout() {
+        return Duration.ofMillis(electionMillis);
+    }
+
+    private void look(RaftServer.Division division, ElectionBackoff backoff, AdjustableTimeouts adjustable) {
+        var info = division.getInfo();
+        try {
+            if (!info.isAlive()) {
+                flushWaitMillis = 0;
+                return;
+            }
+            long now = nowMillis();
+            int wanted = backoff.step(now, info.getCurrentTerm(), info.getLeaderId() != null);
+            if (wanted > electionMillis) {
+                LOG.warn("elections keep failing: the election timeout is {} ms for now", wanted);
+            }
+            adjustable.set(wanted);
+            electionMillis = division.properties().maxRpcTimeoutMs();
+            // A late look shows a paused or starved process, and not a slow disk.
+            var heir = flush.step(Math.min(now - lookedMillis, 2 * LOOK_MILLIS), sight(division));
+            lookedMillis = now;
+            flushWaitMillis = flush.waitMillis();
+            heir.ifPresent(voter -> handOver(voter, now));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            if (info.isAlive() && !timer.isShutdown()) {
+                LOG.warn("cannot watch the elections and the metadata's disk", e);
+            }
+        }
+    }
+
+    private LateFlush.Sight sight(RaftServer.Division division) {
+        var log = division.getRaftLog();
+        var last = log.getLastEntryTermIndex();
+        long logEnd = last == null ? 0 : last.getIndex() + 1;
+        long flushedEnd = log.getFlushIndex() + 1;
+        var matchEnds = new HashMap<BrokerId, Long>();
+        if (logEnd > flushedEnd && division.getInfo().isLeader()) {
+            var quorum = membership.describe(division);
+            for (var voter : quorum.voters()) {
+                if (!voter.id().equals(quorum.self())) {
+                    matchEnds.put(
+                            voter.id(), voter.progress().map(Progress::matchEnd).orElse(0L));
+                }
+            }
+        }
+        return new LateFlush.Sight(logEnd, flushedEnd, matchEnds);
+    }
+
+    /// The request takes a lock that a thread may hold while it waits for the disk, so it has a thread of its own.
+    private void handOver(BrokerId heir, long nowMillis) {
+        if (nowMillis < nextHandOverMillis || !asking.compareAndSet(false, true)) {
+            return;
+        }
+        nextHandOverMillis = nowMillis + HAND_OVER_MAX.toMillis();
+        LOG.warn("the metadata's disk has not answered for {} ms: controller {} takes over", flushWaitMillis, heir);
+        Thread.ofVirtual().name("metadata-hand-over").start(() -> {
+            try {
+                var _ = membership.handOver(heir, HAND_OVER_MAX);
+            } finally {
+                asking.set(false);
+            }
+        });
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+    }
+}

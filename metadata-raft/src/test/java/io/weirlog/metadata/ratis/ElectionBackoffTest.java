@@ -1,0 +1,73 @@
+package io.weirlog.metadata.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.testing.Await;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class ElectionBackoffTest {
+    private final ElectionBackoff backoff = new ElectionBackoff(400, 0, 0);
+
+    @Test
+    void growsWhileTermsFollowEachOtherAndShrinksUnderALastingLeader() {
+        var grown = IntStream.rangeClosed(1, 6).mapToObj(term -> backoff.step(term * 1_500L, term, term % 2 == 0));
+        assertEquals(List.of(400, 400, 800, 1_600, 3_200, 3_200), grown.toList());
+
+        var shrunk = IntStream.rangeClosed(1, 4)
+                .mapToObj(round -> backoff.step(9_000 + round * ElectionBackoff.LASTING_MILLIS, 6, true));
+        assertEquals(List.of(1_600, 800, 400, 400), shrunk.toList());
+    }
+
+    @Test
+    void ordinaryFailoversAndOutagesLeaveItAlone() {
+        for (int round = 1; round <= 10; round++) {
+            long now = round * 100_000L;
+            assertEquals(400, backoff.step(now, 20L * round, false));
+            assertEquals(400, backoff.step(now + 60_000, 20L * round + 1, true));
+            assertEquals(400, backoff.step(now + 70_000, 20L * round + 1, true));
+        }
+    }
+
+    /// Fails if a new version of Ratis keeps its timeouts elsewhere.
+    @Test
+    @Timeout(60)
+    void ratisUsesTheGrownTimeout(@TempDir Path directory) throws Exception {
+        var config = QuorumConfig.single(directory, new UUID(0, 13), new BrokerId(18))
+                .with(QuorumConfig.Tuning.DEFAULT.with(new QuorumConfig.Timeouts(600, 1_500)));
+        RatisEnvironment.prepare();
+        var id = RatisMembership.peerId(config.nodeId());
+        var group = RaftGroup.valueOf(
+                RaftGroupId.valueOf(config.clusterId()),
+                RatisMembership.peer(config.voters().getFirst()));
+        try (var server = RaftServer.newBuilder()
+                .setServerId(id)
+                .setGroup(group)
+                .setStateMachine(new BaseStateMachine())
+                .setOption(StartupOption.RECOVER)
+                .setProperties(RatisSettings.of(config, directory))
+                .build()) {
+            server.start();
+            var division = server.getDivision(group.getGroupId());
+            assertEquals(600, division.properties().maxRpcTimeoutMs());
+
+            AdjustableTimeouts.install(division).set(2_400);
+
+            assertEquals(2_400, division.properties().maxRpcTimeoutMs());
+            Await.await("its election", () -> division.getInfo().isLeader());
+            assertEquals(200, division.properties().minRpcTimeoutMs(), "a leader's heartbeats keep their pace");
+        }
+    }
+}
