@@ -45,9 +45,23 @@ final class Logging {
             if (format == LoggingFormat.JSON && !chosenElsewhere) {
                 toJson(context, node);
             }
+            if (!chosenElsewhere) {
+                decouple(context);
+            }
             context.getLogger("io.weirlog").setLevel(Level.INFO);
             context.getLogger("io.grpc").setLevel(Level.WARN);
         }
+    }
+
+    private static void decouple(LoggerContext context) {
+        context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().forEachRemaining(appender -> {
+            if (appender instanceof ConsoleAppender<?> console
+                    && !(console.getOutputStream() instanceof DecoupledOutput)) {
+                var output = new DecoupledOutput(console.getOutputStream());
+                console.setOutputStream(output);
+                Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(output::drain));
+            }
+        });
     }
 
     /// Changes and refusals go to a file of their own, which is bounded: once it is full it becomes `FILE.1.gz`, and

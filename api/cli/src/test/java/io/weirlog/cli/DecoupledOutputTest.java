@@ -1,0 +1,49 @@
+package io.weirlog.cli;
+
+import static io.weirlog.testing.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class DecoupledOutputTest {
+    private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+    private final CompletableFuture<Void> thawed = new CompletableFuture<>();
+    private final DecoupledOutput output = new DecoupledOutput(new OutputStream() {
+        @Override
+        public void write(int oneByte) {
+            write(new byte[] {(byte) oneByte}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            thawed.join();
+            written.write(bytes, offset, length);
+        }
+    });
+
+    @Test
+    void aBlockedOutputHoldsNoCallerAndKeepsTheFirstLinesInOrder() throws Exception {
+        var lineBytes = 1 << 10;
+        var kept = new StringBuilder();
+        for (var number = 0; number < 2 * DecoupledOutput.BACKLOG_BYTES_MAX / lineBytes; number++) {
+            var line = number + " ".repeat(lineBytes - Integer.toString(number).length());
+            output.write(line.getBytes(UTF_8));
+            if (kept.length() < DecoupledOutput.BACKLOG_BYTES_MAX) {
+                kept.append(line);
+            }
+        }
+        assertEquals(0, written.size());
+
+        thawed.complete(null);
+        await(() -> written.size() >= kept.length());
+        output.write("next".getBytes(UTF_8));
+        await(() -> written.size() > kept.length());
+        assertEquals(kept + "next", written.toString(UTF_8));
+    }
+}
