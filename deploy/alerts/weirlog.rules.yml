@@ -122,6 +122,15 @@ groups:
           explain: 'weirlog explain broker {{ $labels.node }}'
           runbook: docs/metrics.md#weirlogdatadirectoryoffline
 
+      - alert: WeirlogDiskHangs
+        expr: weirlog_disk_late > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the disk under {{ $labels.directory }} of node {{ $labels.node }} hangs or is too slow'
+          explain: 'weirlog explain broker {{ $labels.node }}'
+          runbook: docs/metrics.md#weirlogdiskhangs
+
       - alert: WeirlogPartitionsFailed
         expr: weirlog_partitions_failed > 0
         for: 1m

@@ -392,6 +392,25 @@ zabbix_export:
               priority: HIGH
               description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogpartitionsfailed'
               tags: [{tag: alert, value: WeirlogPartitionsFailed}]
+        - uuid: 6c1f0d7be5a24c38b1f4927d30a85e6c
+          name: 'Directories whose disk hangs or is too slow'
+          key: weirlog.disks.late
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_disk_late', function, 'sum']
+              error_handler: DISCARD_VALUE
+          tags: [{tag: component, value: disks}]
+          triggers:
+            - uuid: 3b9e47a1d08c4f52a6d3c5e8f1204b97
+              name: 'Weirlog: a disk of this node hangs or is too slow'
+              expression: 'min(/Weirlog by HTTP/weirlog.disks.late,1m)>0'
+              priority: HIGH
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogdiskhangs'
+              tags: [{tag: alert, value: WeirlogDiskHangs}]
         - uuid: 0fb357a4c2504f6e9552f48fc53c6199
           name: 'Partitions led here with too few replicas in sync'
           key: weirlog.partitions.under.min.isr

@@ -251,6 +251,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogDataDirectoryOffline",alertstate="firing"})'
         eval_time: 1m
         exp_samples: [{labels: '{}', value: 1}]
+  # A disk misses one deadline, and later hangs.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_disk_late{directory="/d",instance="i1",node="1"}', values: '0 1 0 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogDiskHangs",alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogDiskHangs",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: [{labels: '{}', value: 1}]
   # A log is damaged.
   - interval: 1m
     input_series:

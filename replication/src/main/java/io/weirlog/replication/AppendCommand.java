@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /// @param epoch if present, append only in this leader epoch: offsets alone do not tell what lies before
 /// @param imported whether it keeps the offsets that it had in another log, from `expectedBaseOffset` on
 /// @param deadlineNanos on [ReplicationClock#nanoTime]: when to answer at the latest
-/// @param completion told the result exactly once, on the owner's thread: it must not block; an [AppendProgress]
-///     is told more
+/// @param completion told the result exactly once, on the owner's thread unless its disk hangs: it must not block;
+///     an [AppendProgress] is told more
 /// @param transaction empty if the batch is in none
 /// @param startsAnywhere whether a producer that the partition does not know may begin at any sequence, as in Kafka
 public record AppendCommand(
@@ -119,6 +119,21 @@ public record AppendCommand(
         return startsAnywhere && verdict instanceof ProducerVerdict.UnknownProducer
                 ? new ProducerVerdict.Accepted()
                 : verdict;
+    }
+
+    /// The same with another completion.
+    AppendCommand answeredThrough(Consumer<AppendResult> other) {
+        return new AppendCommand(
+                batch,
+                offsetCount,
+                acks,
+                expectedBaseOffset,
+                epoch,
+                imported,
+                deadlineNanos,
+                other,
+                transaction,
+                startsAnywhere);
     }
 
     /// Gives the batch's memory back and answers that nothing was appended.

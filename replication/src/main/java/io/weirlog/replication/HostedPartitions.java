@@ -26,6 +26,9 @@ final class HostedPartitions {
     /// Owners with a tick in their queue. An owner whose disk hangs gets no second one.
     private final Set<Shard> ticking = ConcurrentHashMap.newKeySet();
 
+    /// Partitions whose retention is queued, likewise.
+    private final Set<PartitionHost> retaining = ConcurrentHashMap.newKeySet();
+
     private volatile boolean closing;
 
     /// @param onDeath told if an owner ends by an error, after which its partitions answer nobody
@@ -66,6 +69,23 @@ final class HostedPartitions {
         return own.get(Math.floorMod(id.hashCode(), own.size()));
     }
 
+    /// The partitions in a data directory.
+    List<TopicPartition> in(Path folder) {
+        var own = owners.getOrDefault(folder, List.of());
+        return hosts.entrySet().stream()
+                .filter(host -> own.contains(host.getValue().shard()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /// Answers the appends in a data directory whose partitions are led elsewhere, without their owners.
+    void abandonAppends(Path folder) {
+        owners.getOrDefault(folder, List.of())
+                .forEach(shard -> shard.abandon(
+                        member -> member instanceof PartitionHost host ? host.ledElsewhere() : Optional.empty()));
+    }
+
     void add(PartitionHost host) {
         hosts.put(host.assignment().id(), host);
     }
@@ -96,6 +116,17 @@ final class HostedPartitions {
         for (var host : hosts.values()) {
             if (!closing) {
                 host.later(() -> task.accept(host));
+            }
+        }
+    }
+
+    void applyRetention(long trustedMillis) {
+        for (var host : hosts.values()) {
+            if (!closing && retaining.add(host)) {
+                host.later(() -> {
+                    retaining.remove(host);
+                    host.upkeep().applyRetention(trustedMillis);
+                });
             }
         }
     }

@@ -42,6 +42,10 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     private final Settlement settlement = new Settlement();
 
     private volatile PartitionAssignment assignment;
+
+    /// The newest assignment, which the owner may not have taken yet.
+    private volatile PartitionAssignment handed;
+
     private boolean logIsKept;
     /// Ticks before then are left out, unless it is woken.
     private long restsUntilMillis = NONE;
@@ -61,6 +65,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     PartitionHost(
             PartitionAssignment assignment, Shard shard, HostServices services, Disk disk, StreamSession lastSession) {
         this.assignment = assignment;
+        this.handed = assignment;
         this.shard = shard;
         this.services = services;
         this.disk = disk;
@@ -138,6 +143,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     /// Hands the next assignment to the owner, unless that has ended: then nothing comes of it.
     void hand(PartitionAssignment next) {
+        handed = next;
         var signal = settlement.next();
         var taken = later(() -> {
             settlement.taken(signal);
@@ -147,6 +153,14 @@ final class PartitionHost implements Shard.Member, KeeperHost {
         if (!taken) {
             signal.complete(null);
         }
+    }
+
+    /// The refusal of appends if the newest metadata name another leader, however far the owner is behind.
+    Optional<AppendRefusal> ledElsewhere() {
+        var newest = handed;
+        return newest.isLedBy(services.self())
+                ? Optional.empty()
+                : Optional.of(new AppendRefusal.NotLeader(newest.leader(), newest.leaderEpoch()));
     }
 
     /// Hands an append to the owner, or refuses it at once.

@@ -272,6 +272,20 @@ public final class Partitions implements AutoCloseable {
         return directories.strayBytes(folder);
     }
 
+    /// The partitions in a data directory.
+    public List<TopicPartition> in(Path folder) {
+        return hosted.in(folder);
+    }
+
+    /// Frees what waits for a data directory that is late: appends to partitions that are led elsewhere by now, and
+    /// the credit of streams that other directories share. To be called at each look of its [DiskWatch].
+    public void bypass(Path folder) {
+        hosted.abandonAppends(folder);
+        if (config.dataDirectories().size() > 1) {
+            services.links().renewStalled(services.nowMillis());
+        }
+    }
+
     /// When each of those that failed in this life of the broker did so, since 1970.
     public Map<Path, Long> directoriesFailedAtMillis() {
         return failures.failedAtMillis();

@@ -76,7 +76,7 @@ final class PeriodicTasks {
 
     private void applyRetention() {
         var trustedMillis = services.clock().retentionMillis();
-        hosted.tellAll(host -> host.upkeep().applyRetention(trustedMillis));
+        hosted.applyRetention(trustedMillis);
     }
 
     /// Writes the checkpoints of all working data directories on the caller's thread, even after [#stop].

@@ -3,11 +3,13 @@ package io.weirlog.replication;
 import io.weirlog.common.InvariantViolation;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jctools.queues.MpscArrayQueue;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.slf4j.Logger;
@@ -28,7 +30,8 @@ final class Shard implements Execution.Turns, AutoCloseable {
     private static final int APPENDS_A_TURN_MAX = 1024;
     private static final long TICK_NANOS = Duration.ofMillis(TICK_MILLIS).toNanos();
 
-    private final MpscArrayQueue<Request> inbox;
+    private final MpscArrayQueue<UnansweredAppends<Member>.Entry> inbox;
+    private final UnansweredAppends<Member> unanswered = new UnansweredAppends<>();
     private final MpscUnboundedArrayQueue<Runnable> control = new MpscUnboundedArrayQueue<>(1024);
     private final ReplicationClock clock;
     private final Execution.Owner owner;
@@ -42,8 +45,6 @@ final class Shard implements Execution.Turns, AutoCloseable {
     private volatile boolean closing;
     /// Fails if the owner dies.
     private final CompletableFuture<Void> death = new CompletableFuture<>();
-
-    private record Request(Member member, AppendCommand command) {}
 
     /// A partition, as its owner knows it. For the owner thread, but for [#name].
     interface Member {
@@ -89,15 +90,16 @@ final class Shard implements Execution.Turns, AutoCloseable {
         LOG.error("shard {} died", number, cause);
         onDeath.accept(cause);
         // Those that no turn has taken are certainly not in a log: their writers go on elsewhere.
-        inbox.drain(request -> request.command().refuse(new AppendRefusal.ShuttingDown()));
+        inbox.drain(entry -> entry.take().ifPresent(command -> command.refuse(new AppendRefusal.ShuttingDown())));
     }
 
     /// Hands an append to its owner; false if the inbox is full or the shard is closing.
     boolean offer(Member member, AppendCommand command) {
         // Once it is in the inbox, a turn may close the batch.
         var isLarge = command.batch().length() >= LARGE_BATCH_BYTES;
-        if (closing || !inbox.offer(new Request(member, command))) {
-            return false;
+        var entry = unanswered.add(member, command);
+        if (closing || !inbox.offer(entry)) {
+            return !entry.withdraw();
         }
         if (isLarge) {
             owner.wakeOwnThread();
@@ -105,6 +107,11 @@ final class Shard implements Execution.Turns, AutoCloseable {
             owner.wake();
         }
         return true;
+    }
+
+    /// Answers in place of an owner that waits for its disk: see [UnansweredAppends].
+    void abandon(Function<Member, Optional<AppendRefusal>> refusals) {
+        unanswered.abandon(refusals);
     }
 
     /// Runs `task` on the owner thread, after everything that this thread handed over before.
@@ -165,10 +172,13 @@ final class Shard implements Execution.Turns, AutoCloseable {
         return !waiting.isEmpty();
     }
 
-    private void collect(Request request) {
-        request.member.wake();
-        request.member.collect(request.command);
-        active.add(request.member);
+    private void collect(UnansweredAppends<Member>.Entry entry) {
+        var member = entry.member();
+        entry.take().ifPresent(command -> {
+            member.wake();
+            member.collect(command);
+            active.add(member);
+        });
     }
 
     private void tick(long nowNanos) {

@@ -3,6 +3,7 @@ package io.weirlog.replication;
 import static io.weirlog.replication.LonePartition.SELF;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -117,6 +118,33 @@ class SilentDiskTest {
         var _ = append(SILENT);
         disks.awaitAsked();
         assertAppends();
+    }
+
+    @Test
+    void itsWritersAreAnsweredOnceAnotherBrokerLeads() throws Exception {
+        disks.hold("00000000000000000000.log");
+        var taken = append(SILENT);
+        disks.awaitHeld();
+        disks.silence(folder.resolve("a/orders-0"));
+        var _ = append(SILENT);
+        disks.awaitAsked();
+        var queued = append(SILENT);
+        partitions.bypass(folder.resolve("a"));
+        assertFalse(taken.isDone() || queued.isDone(), "this broker still leads");
+
+        assign(SILENT, OTHER, 2);
+        partitions.bypass(folder.resolve("a"));
+
+        assertInstanceOf(AppendResult.Unknown.class, taken.get(0, TimeUnit.SECONDS));
+        assertEquals(
+                new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.of(OTHER), new LeaderEpoch(2))),
+                queued.get(0, TimeUnit.SECONDS));
+        disks.letGo();
+        disks.answer();
+        awaitRole(SILENT);
+        var view = assertInstanceOf(
+                PartitionView.Following.class, partitions.view(SILENT).orElseThrow());
+        assertTrue(view.log().logEndOffset().value() <= 2, "the refused batch is not written");
     }
 
     @Test

@@ -54,6 +54,7 @@ final class SomeFindings {
                 new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5),
                 new ClusterFinding.Silent(BROKER),
                 new ClusterFinding.DirectoryFailed(BROKER, "/data: broken", Optional.empty()),
+                new ClusterFinding.DirectoryLate(BROKER, "/data", 3_000),
                 new ClusterFinding.DirectoryFull(BROKER, "/data", Optional.empty(), List.of("__offsets", topic)),
                 new ClusterFinding.GroupsLoading(BROKER, 2, Optional.empty()),
                 new ClusterFinding.ReplicasFlap(BROKER, 2),

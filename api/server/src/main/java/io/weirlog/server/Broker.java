@@ -15,8 +15,11 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -46,6 +49,12 @@ public final class Broker implements MetadataListener {
     private final Condition applied = lock.newCondition();
     /// Used by the feed's thread only.
     private boolean strayChecked;
+
+    /// Replicas that may not join in-sync sets, and the image of the last assignments. Guarded by this object, whose
+    /// monitor also keeps assignments in order.
+    private Map<BrokerId, Set<TopicPartition>> barred = Map.of();
+
+    private MetadataImage assigned = MetadataImage.EMPTY;
     /// The metadata index up to which partitions were handed on; −1 before the first snapshot. Guarded by `lock`.
     private long appliedIndex = NOTHING_YET;
 
@@ -61,7 +70,8 @@ public final class Broker implements MetadataListener {
     }
 
     @Override
-    public void onSnapshot(MetadataImage image) {
+    public synchronized void onSnapshot(MetadataImage image) {
+        assigned = image;
         if (!strayChecked) {
             partitions.deleteLeftOver(image.deletedTopics());
             quarantineStrays(image);
@@ -73,7 +83,8 @@ public final class Broker implements MetadataListener {
     }
 
     @Override
-    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
+    public synchronized void onEvents(MetadataImage image, List<MetadataEvent> events) {
+        assigned = image;
         for (var event : events) {
             switch (event) {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());
@@ -161,6 +172,17 @@ public final class Broker implements MetadataListener {
         }
     }
 
+    /// Keeps these replicas, and no others, from joining the in-sync sets of the partitions that this broker leads.
+    public synchronized void bar(Map<BrokerId, Set<TopicPartition>> replicas) {
+        var before = barred;
+        barred = replicas;
+        var brokers = new TreeSet<>(before.keySet());
+        brokers.addAll(replicas.keySet());
+        brokers.stream()
+                .filter(broker -> !Objects.equals(before.get(broker), replicas.get(broker)))
+                .forEach(broker -> standingChanged(assigned, broker));
+    }
+
     /// Leaders have to know who of their followers may join the in-sync set, and in which life.
     private void standingChanged(MetadataImage image, BrokerId broker) {
         if (broker.equals(self)) {
@@ -190,14 +212,18 @@ public final class Broker implements MetadataListener {
     private PartitionAssignment assignment(MetadataImage image, TopicImage topic, PartitionImage partition) {
         var topicSettings = settings.of(topic);
         var standings = new HashMap<BrokerId, PartitionMetadata.Standing>();
+        var id = new TopicPartition(topic.id(), partition.partition());
         for (var replica : partition.replicas()) {
+            boolean isBarred = !replica.equals(self)
+                    && barred.getOrDefault(replica, Set.of()).contains(id);
             image.broker(replica)
                     .ifPresent(broker -> standings.put(
                             replica,
-                            new PartitionMetadata.Standing(broker.epoch(), !broker.fenced() && !broker.draining())));
+                            new PartitionMetadata.Standing(
+                                    broker.epoch(), !broker.fenced() && !broker.draining() && !isBarred)));
         }
         return new PartitionAssignment(
-                new TopicPartition(topic.id(), partition.partition()),
+                id,
                 topic.name(),
                 partition.leader(),
                 new PartitionMetadata(

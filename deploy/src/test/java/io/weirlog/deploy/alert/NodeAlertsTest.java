@@ -113,6 +113,16 @@ class NodeAlertsTest implements Watched {
         cluster.launch(NODE, List.of());
     }
 
+    /// Opening a pipe that has no reader waits as a write to a hung disk does.
+    @Fires("WeirlogDiskHangs")
+    void itsDiskHangsWhileItServes() throws Exception {
+        var probe = cluster.servers().dataDir(NODE).resolve("disk-probe");
+        Files.delete(probe);
+        try (var pipe = Run.of(new ProcessBuilder("mkfifo", probe.toString()))) {
+            pipe.success();
+        }
+    }
+
     @Fires("WeirlogCompactionFails")
     void aSegmentThatIsToBeCompactedIsDamaged() throws Exception {
         var topic = NewTopic.named("compacted")

@@ -40,6 +40,11 @@ public final class LeaderLink {
     /// Not even that for less: the leader's broker would have as much to do with it as with the acknowledgement.
     private static final long CREDIT_BESIDE_BYTES_MIN = 256 << 10;
 
+    /// Half of what a leader's broker may have in flight.
+    private static final long STALLED_BYTES_MIN = 2 << 20;
+
+    private static final long STALLED_MILLIS_MIN = 500;
+
     private final BrokerId leader;
     private final ReplicaTransport transport;
     private final Timing timing;
@@ -85,9 +90,17 @@ public final class LeaderLink {
         /// Credit counts for the stream that the bytes came on, and for no other.
         private final AtomicLong owedBytes = new AtomicLong();
 
+        /// Of all batches so far: those received, and those that their partitions have dealt with.
+        private final AtomicLong receivedBytes = new AtomicLong();
+
+        private final AtomicLong doneBytes = new AtomicLong();
+        private long seenDoneBytes = -1;
+        private long seenMillis;
+
         @Override
         public void received(FromLeader message) {
             heard = true;
+            receivedBytes.addAndGet(message.bytes());
             var user = users.get(message.partition());
             if (user == null) {
                 done(message);
@@ -98,6 +111,7 @@ public final class LeaderLink {
 
         private void done(FromLeader message) {
             message.release().run();
+            doneBytes.addAndGet(message.bytes());
             if (message.bytes() > 0 && owedBytes.addAndGet(message.bytes()) >= CREDIT_BYTES_MIN) {
                 outbox.put(this, new Step.GiveBack(), (former, latter) -> latter);
             }
@@ -165,6 +179,12 @@ public final class LeaderLink {
     /// @param nowMillis monotonic
     void tick(long nowMillis) {
         outbox.put(LeaderLink.class, new Step.Task(() -> onTick(nowMillis)), (former, latter) -> latter);
+    }
+
+    /// Replaces a stream whose credit is held by partitions that wait for a hung disk. The new stream has all its
+    /// credit, and those partitions ask for nothing on it until their disk answers.
+    void renewIfStalled(long nowMillis) {
+        outbox.put(Connection.class, new Step.Task(() -> onRenew(nowMillis)), (former, latter) -> latter);
     }
 
     void close() {
@@ -259,6 +279,22 @@ public final class LeaderLink {
                 open.outbound.close(why);
             }
             users.values().forEach(User::disconnected);
+        }
+    }
+
+    private void onRenew(long nowMillis) {
+        var open = connection;
+        if (open == null) {
+            return;
+        }
+        long doneBytes = open.doneBytes.get();
+        if (doneBytes != open.seenDoneBytes || open.receivedBytes.get() - doneBytes < STALLED_BYTES_MIN) {
+            open.seenDoneBytes = doneBytes;
+            open.seenMillis = nowMillis;
+        } else if (nowMillis - open.seenMillis >= STALLED_MILLIS_MIN) {
+            LOG.info("the stream to leader broker {} is renewed: its credit waits for a disk", leader);
+            drop("its credit waits for a disk that does not answer");
+            connect(nowMillis);
         }
     }
 

@@ -35,6 +35,11 @@ public final class LeaderLinks implements AutoCloseable {
         links.values().forEach(link -> link.tick(nowMillis));
     }
 
+    /// See [LeaderLink#renewIfStalled].
+    public void renewStalled(long nowMillis) {
+        links.values().forEach(link -> link.renewIfStalled(nowMillis));
+    }
+
     @Override
     public void close() {
         links.values().forEach(LeaderLink::close);

@@ -140,6 +140,41 @@ class LeaderLinkTest {
         assertEquals(List.of("connected", "disconnected", "connected"), told);
     }
 
+    @Test
+    void aStreamWhoseCreditWaitsForADiskIsRenewed() {
+        var waiting = new ArrayList<Runnable>();
+        link.attach(
+                PARTITION,
+                new LeaderLink.User() {
+                    @Override
+                    public void connected() {}
+
+                    @Override
+                    public void disconnected() {}
+
+                    @Override
+                    public void received(FromLeader message, Runnable done) {
+                        waiting.add(done);
+                    }
+                },
+                0);
+        var progress = new LeaderMessage.Progress(Offset.ZERO, Offset.ZERO);
+        var batches = new LeaderMessage.Batches(new StreamSession(1), ByteBuffer.allocate(0), progress);
+        for (var i = 0; i < 4; i++) {
+            streams.getFirst().received(new FromLeader(PARTITION, batches, 1 << 20, () -> {}));
+        }
+        link.renewIfStalled(0);
+        waiting.getFirst().run();
+        link.renewIfStalled(500);
+        assertEquals(1, streams.size(), "a disk has taken a batch");
+
+        link.renewIfStalled(1_000);
+        assertEquals(2, streams.size());
+        link.renewIfStalled(2_000);
+        link.renewIfStalled(3_000);
+        assertEquals(2, streams.size(), "the new stream has all its credit");
+    }
+
     /// Credit beside each acknowledgement of a small batch would cost the leader as much again.
     @Test
     void smallCreditWaitsForTheNextTick() {

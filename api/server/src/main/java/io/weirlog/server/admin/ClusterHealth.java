@@ -73,6 +73,11 @@ final class ClusterHealth {
                 "data directories are out of service",
                 found(ClusterFinding.DirectoryFailed.class, one -> "broker " + one.broker() + ": " + one.directory()));
         add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_LATE_DIRECTORIES,
+                "directory is on a disk that hangs or is too slow",
+                "directories are on disks that hang or are too slow",
+                found(ClusterFinding.DirectoryLate.class, one -> "broker " + one.broker() + ": " + one.directory()));
+        add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FULL_DIRECTORIES,
                 "data directory takes no appends, since no more than disk.reserve is left",
                 "data directories take no appends, since no more than disk.reserve is left",

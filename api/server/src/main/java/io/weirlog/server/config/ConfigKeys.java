@@ -259,6 +259,17 @@ public final class ConfigKeys {
             ConfigTypes.integer(0, 600_000),
             "300",
             "Controllers: how long a broker whose connection broke has to come back.");
+    public static final ConfigKey<Integer> CONTROLLER_ELECTION_TIMEOUT_MS = key(
+            "controller.election.timeout.ms",
+            ConfigTypes.integer(400, 60_000),
+            "400",
+            "Controllers: how long the active one may be silent before another stands for election. It grows up to"
+                    + " eightfold while elections keep failing.");
+    public static final ConfigKey<Integer> DISK_TIMEOUT_MS = key(
+            "disk.timeout.ms",
+            ConfigTypes.integer(500, 3_600_000),
+            "3000",
+            "How long a write or sync may take before its disk counts as failed, until it answers in time again.");
     public static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE_ENABLE = key(
             "auto.leader.rebalance.enable",
             ConfigTypes.trueOrFalse(),
@@ -485,6 +496,8 @@ public final class ConfigKeys {
             BROKER_RACK,
             BROKER_SESSION_TIMEOUT_MS,
             CONTROLLER_BROKEN_STREAM_GRACE_MS,
+            CONTROLLER_ELECTION_TIMEOUT_MS,
+            DISK_TIMEOUT_MS,
             AUTO_LEADER_REBALANCE_ENABLE,
             LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
             LEADER_IMBALANCE_PER_BROKER_PERCENTAGE,

@@ -287,11 +287,14 @@ public record NodeConfig(
     /// Where a controller is reached by other nodes. A port 0 is that of this node itself, and any free one.
     public record Controller(BrokerId id, String host, int raftPort, int internalPort) {}
 
-    /// When a controller takes a broker for gone.
+    /// When a broker, the active controller or a disk counts as gone.
     ///
     /// @param sessionTimeoutMillis after a silence of so long
     /// @param brokenStreamGraceMillis so long after its connection broke
-    public record Liveness(int sessionTimeoutMillis, int brokenStreamGraceMillis) {}
+    /// @param electionTimeoutMillis a controller that hears no active one for so long stands for election
+    /// @param diskTimeoutMillis a disk that takes longer for a write or sync counts as failed for now
+    public record Liveness(
+            int sessionTimeoutMillis, int brokenStreamGraceMillis, int electionTimeoutMillis, int diskTimeoutMillis) {}
 
     /// Bounds on what the node takes on at once.
     ///

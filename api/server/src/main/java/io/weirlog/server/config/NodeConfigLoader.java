@@ -250,7 +250,9 @@ public final class NodeConfigLoader {
                 optional(settings, ConfigKeys.BROKER_RACK),
                 new NodeConfig.Liveness(
                         value(settings, ConfigKeys.BROKER_SESSION_TIMEOUT_MS),
-                        value(settings, ConfigKeys.CONTROLLER_BROKEN_STREAM_GRACE_MS)),
+                        value(settings, ConfigKeys.CONTROLLER_BROKEN_STREAM_GRACE_MS),
+                        value(settings, ConfigKeys.CONTROLLER_ELECTION_TIMEOUT_MS),
+                        value(settings, ConfigKeys.DISK_TIMEOUT_MS)),
                 new LeaderBalancer.Rules(
                         value(settings, ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE),
                         TimeUnit.SECONDS.toMillis(value(settings, ConfigKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Finds out what is wrong with brokers and controllers.
 public final class ClusterCauses {
@@ -30,6 +31,7 @@ public final class ClusterCauses {
         }
         var reports = snapshot.answers().reports();
         reports.forEach(report -> findings.addAll(failed(report)));
+        reports.forEach(report -> findings.addAll(late(report)));
         reports.forEach(report -> findings.addAll(full(report)));
         reports.forEach(report -> loading(report, now).ifPresent(findings::add));
         reports.forEach(report -> findings.addAll(VitalCauses.of(report)));
@@ -97,6 +99,7 @@ public final class ClusterCauses {
             case ClusterFinding.OutOfService one -> Optional.of(one.broker());
             case ClusterFinding.Silent(var broker) -> Optional.of(broker);
             case ClusterFinding.DirectoryFailed one -> Optional.of(one.broker());
+            case ClusterFinding.DirectoryLate one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryFull one -> Optional.of(one.broker());
             case ClusterFinding.GroupsLoading one -> Optional.of(one.broker());
             case ClusterFinding.ReplicasFlap(var broker, var _) -> Optional.of(broker);
@@ -110,6 +113,13 @@ public final class ClusterCauses {
                 .<ClusterFinding>map(
                         text -> new ClusterFinding.DirectoryFailed(report.broker(), text, since(report, text)))
                 .toList();
+    }
+
+    private static List<ClusterFinding.DirectoryLate> late(BrokerReport report) {
+        return new TreeMap<>(report.vitals().lateDirectories())
+                .entrySet().stream()
+                        .map(late -> new ClusterFinding.DirectoryLate(report.broker(), late.getKey(), late.getValue()))
+                        .toList();
     }
 
     private static List<ClusterFinding.DirectoryFull> full(BrokerReport report) {

@@ -27,6 +27,11 @@ public sealed interface ClusterFinding extends Finding {
     /// @param directory with the reason
     record DirectoryFailed(BrokerId broker, String directory, Optional<Since> since) implements ClusterFinding {}
 
+    /// Its disk hangs, or has missed a deadline lately.
+    ///
+    /// @param delayMillis the longest wait for it
+    record DirectoryLate(BrokerId broker, String directory, long delayMillis) implements ClusterFinding {}
+
     /// No more than `disk.reserve` is left.
     ///
     /// @param topics whose records could make room, the largest first

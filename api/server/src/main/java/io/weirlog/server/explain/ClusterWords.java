@@ -53,6 +53,7 @@ final class ClusterWords {
                                 + " fetches what is missing. Or move its partitions to other brokers.",
                         List.of(evacuate(broker)),
                         about(broker, directory));
+            case ClusterFinding.DirectoryLate one -> late(one);
             case ClusterFinding.DirectoryFull(var broker, var directory, var _, var topics) ->
                 new Telling(
                         FindingKind.FINDING_KIND_DIRECTORY_FULL,
@@ -147,6 +148,17 @@ final class ClusterWords {
                         List.of(Commands.weirlog("controller list")),
                         about(broker));
         };
+    }
+
+    private static Telling late(ClusterFinding.DirectoryLate one) {
+        return new Telling(
+                FindingKind.FINDING_KIND_DIRECTORY_LATE,
+                "the disk under " + one.directory() + " of broker " + one.broker() + " hangs or is too slow",
+                "a write or sync has waited " + one.delayMillis() + " ms, longer than disk.timeout.ms",
+                "Look for a frozen file system, and for errors of the disk in the kernel's log. Replicas on faster"
+                        + " disks serve meanwhile. The broker returns by itself once the disk answers in time.",
+                List.of(Commands.weirlog("broker describe", one.broker())),
+                about(one.broker(), one.directory()));
     }
 
     private static Telling outOfService(ClusterFinding.OutOfService one) {

@@ -6,22 +6,26 @@ import io.grpc.stub.ClientResponseObserver;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.BrokerStanding;
 import io.weirlog.internal.v1.BrokerWish;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.NotActive;
+import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +54,7 @@ public final class BrokerLife implements AutoCloseable {
     private final NodeConnections connections;
     private final BrokerEpoch epoch;
     private final UUID incarnation;
-    private final LongSupplier metadataIndex;
+    private final Subject subject;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("weirlog-life").factory());
@@ -67,20 +71,33 @@ public final class BrokerLife implements AutoCloseable {
 
     private boolean closed;
 
-    /// @param metadataIndex up to which this broker has followed the metadata and taken its roles
+    /// The broker that the heartbeats are about. No method may wait for a disk.
+    @FunctionalInterface
+    public interface Subject {
+        /// Up to which it has followed the metadata and taken its roles.
+        long metadataIndex();
+
+        default List<DiskDelay> slowDirectories() {
+            return List.of();
+        }
+
+        /// Takes the replicas that the active controller bars from in-sync sets for the next seconds.
+        default void bar(Map<BrokerId, Set<TopicPartition>> replicas) {}
+    }
+
     public BrokerLife(
             NodeIdentity identity,
             Controllers controllers,
             NodeConnections connections,
             BrokerEpoch epoch,
             UUID incarnation,
-            LongSupplier metadataIndex) {
+            Subject subject) {
         this.identity = identity;
         this.controllers = controllers;
         this.connections = connections;
         this.epoch = epoch;
         this.incarnation = incarnation;
-        this.metadataIndex = metadataIndex;
+        this.subject = subject;
         var _ = timer.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -268,7 +285,10 @@ public final class BrokerLife implements AutoCloseable {
                         .setCaller(identity.callerTo(node))
                         .setBrokerEpoch(epoch.value())
                         .setIncarnation(UnsafeByteOperations.unsafeWrap(new TopicId(incarnation).toBytes()))
-                        .setMetadataIndex(metadataIndex.getAsLong())
+                        .setMetadataIndex(subject.metadataIndex())
+                        .addAllSlowDirectories(subject.slowDirectories().stream()
+                                .map(DiskMessages::message)
+                                .toList())
                         .setWish(wish)
                         .build());
             }
@@ -295,6 +315,7 @@ public final class BrokerLife implements AutoCloseable {
                                 new IllegalStateException(response.getLifeOver().getMessage()));
                         BrokerLife.this.notifyAll();
                     }
+                    case BARRED -> subject.bar(DiskMessages.barred(response.getBarred()));
                     case ANSWER_NOT_SET -> {}
                 }
             }

@@ -16,6 +16,8 @@ import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
+import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.ElectionKind;
 import io.weirlog.metadata.core.FeatureGate;
@@ -24,6 +26,7 @@ import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.RejectReason;
 import io.weirlog.metadata.core.RequestId;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final FormerActive former;
     private final BrokerLiveness liveness;
     private final LeaderBalancer balancer;
+    private final LateReplicas late;
     private final Map<Long, StreamObserver<HeartbeatResponse>> streams = new HashMap<>();
     /// In which this node is the active controller.
     private OptionalLong term = OptionalLong.empty();
@@ -73,11 +77,18 @@ public final class Controller implements Submitter, AutoCloseable {
         this.former = new FormerActive(times.sessionMillis());
         this.liveness = new BrokerLiveness(times);
         this.balancer = new LeaderBalancer(balance);
+        this.late = new LateReplicas(times.sessionMillis());
         var _ = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// A broker's heartbeat.
-    record Beat(BrokerId broker, BrokerEpoch epoch, UUID incarnation, long metadataIndex, BrokerLiveness.Wish wish) {}
+    record Beat(
+            BrokerId broker,
+            BrokerEpoch epoch,
+            UUID incarnation,
+            long metadataIndex,
+            BrokerLiveness.Wish wish,
+            List<DiskDelay> disks) {}
 
     /// A broker's stream to this controller.
     final class Stream {
@@ -88,14 +99,17 @@ public final class Controller implements Submitter, AutoCloseable {
         }
 
         void heard(Beat beat) {
-            execute(() -> step(new Event.Heard(
-                    id,
-                    nowMillis(),
-                    beat.broker(),
-                    beat.epoch(),
-                    beat.incarnation(),
-                    beat.metadataIndex(),
-                    beat.wish())));
+            execute(() -> {
+                step(new Event.Heard(
+                        id,
+                        nowMillis(),
+                        beat.broker(),
+                        beat.epoch(),
+                        beat.incarnation(),
+                        beat.metadataIndex(),
+                        beat.wish()));
+                judgeDisks(id, beat);
+            });
         }
 
         void broken() {
@@ -206,6 +220,7 @@ public final class Controller implements Submitter, AutoCloseable {
             LOG.info("this node is not the active controller of term {} any more", term.getAsLong());
             step(new Event.Deactivated());
             balancer.deactivate();
+            late.deactivate();
             streams.values().forEach(this::endNotActive);
             streams.clear();
         }
@@ -264,6 +279,34 @@ public final class Controller implements Submitter, AutoCloseable {
                                     .setMayStop(answer.mayStop())
                                     .setNextHeartbeatMillis((int) answer.nextHeartbeatMillis()))
                             .build());
+        }
+    }
+
+    private void judgeDisks(long stream, Beat beat) {
+        var answers = streams.get(stream);
+        if (answers == null) {
+            return;
+        }
+        var leaving = late.heard(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.disks());
+        // All leaders hear of the bar before they see the replicas leave, or they would take them back.
+        tellBarred(leaving.isEmpty() ? List.of(answers) : streams.values());
+        if (leaving.isEmpty()) {
+            return;
+        }
+        LOG.warn("a disk of broker {} is late: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
+        var command =
+                new MetadataCommand.AlterIsr(new RequestId(UUID.randomUUID()), beat.broker(), beat.epoch(), leaving);
+        // Whatever comes of it, the next heartbeat shows what is left to do.
+        var _ = attempt(command).thenRun(() -> execute(() -> late.proposalEnded(beat.broker())));
+    }
+
+    private void tellBarred(Collection<StreamObserver<HeartbeatResponse>> brokers) {
+        var barred = late.barred(nowMillis());
+        if (!barred.isEmpty()) {
+            var message = HeartbeatResponse.newBuilder()
+                    .setBarred(DiskMessages.message(barred))
+                    .build();
+            brokers.forEach(answers -> send(answers, message));
         }
     }
 

@@ -139,7 +139,10 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                         TopicId.fromBytes(request.getIncarnation().toByteArray())
                                 .value(),
                         request.getMetadataIndex(),
-                        wish(request.getWish())));
+                        wish(request.getWish()),
+                        request.getSlowDirectoriesList().stream()
+                                .map(DiskMessages::delay)
+                                .toList()));
             }
 
             @Override

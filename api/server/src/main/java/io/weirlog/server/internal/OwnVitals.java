@@ -42,7 +42,19 @@ final class OwnVitals {
                 (long) value("jvm.gc.max.data.size", 0),
                 partitions.cleanerStats().uncleanableLogs(),
                 refused(),
-                rooms());
+                rooms(),
+                lateDirectories());
+    }
+
+    private Map<String, Long> lateDirectories() {
+        var late = new HashMap<String, Long>();
+        for (var gauge : registry.find("weirlog.disk.late").gauges()) {
+            var directory = gauge.getId().getTag("directory");
+            if (directory != null && gauge.value() > 0) {
+                late.put(directory, Math.round(1e3 * value("weirlog.disk.delay.seconds", 0, "directory", directory)));
+            }
+        }
+        return late;
     }
 
     private Map<String, Long> refused() {

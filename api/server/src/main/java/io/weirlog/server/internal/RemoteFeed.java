@@ -144,8 +144,8 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
+    /// Stops following, and leaves the feed open for its other source.
+    public void stop() {
         synchronized (this) {
             closed = true;
             if (current != null) {
@@ -153,6 +153,11 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
             }
         }
         watch.shutdownNow();
+    }
+
+    @Override
+    public void close() {
+        stop();
         feed.close();
     }
 
@@ -212,12 +217,12 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
             if (snapshot.size() == chunk.getSizeBytes()) {
                 var received = SnapshotCodec.decode(snapshot.toByteArray());
                 snapshot.reset();
-                if (received.index() < feed.image().index()) {
-                    throw new MalformedRecordException("a snapshot of " + received.index() + ", before "
-                            + feed.image().index());
+                if (received.index() < state.index()) {
+                    throw new MalformedRecordException(
+                            "a snapshot of " + received.index() + ", before " + state.index());
                 }
                 state = received;
-                feed.reset(received);
+                feed.resetUnlessOlder(received);
             }
         }
 
@@ -229,7 +234,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
                 var all = List.copyOf(events);
                 events.clear();
                 state = state.followed(changes.getIndex(), all);
-                feed.publish(state, all);
+                feed.publishIfNewer(state, all);
             }
         }
 

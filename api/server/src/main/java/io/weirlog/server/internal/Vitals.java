@@ -10,6 +10,7 @@ import java.util.Map;
 /// @param uncleanableLogs are not compacted, since that failed
 /// @param refusedInputs what other brokers sent that makes no sense: how often since the start, by kind, of those that
 ///     came lately
+/// @param lateDirectories whose disk counts as failed for now, with the longest wait lately in milliseconds
 public record Vitals(
         long openFiles,
         long openFilesMax,
@@ -17,7 +18,8 @@ public record Vitals(
         long liveBytesMax,
         int uncleanableLogs,
         Map<String, Long> refusedInputs,
-        List<Room> rooms) {
+        List<Room> rooms,
+        Map<String, Long> lateDirectories) {
     public static final Vitals UNKNOWN = of(BrokerVitals.getDefaultInstance());
 
     /// @param hoursToFull infinite if the disk does not fill
@@ -46,6 +48,7 @@ public record Vitals(
     public Vitals {
         refusedInputs = Map.copyOf(refusedInputs);
         rooms = List.copyOf(rooms);
+        lateDirectories = Map.copyOf(lateDirectories);
     }
 
     static Vitals of(BrokerVitals message) {
@@ -64,7 +67,8 @@ public record Vitals(
                                 room.getHoursToFull(),
                                 room.getLargestTopicsMap(),
                                 room.getStrayBytes()))
-                        .toList());
+                        .toList(),
+                message.getLateDirectoriesMap());
     }
 
     BrokerVitals message() {
@@ -74,7 +78,8 @@ public record Vitals(
                 .setLiveBytes(liveBytes)
                 .setLiveBytesMax(liveBytesMax)
                 .setUncleanableLogs(uncleanableLogs)
-                .putAllRefusedInputs(refusedInputs);
+                .putAllRefusedInputs(refusedInputs)
+                .putAllLateDirectories(lateDirectories);
         rooms.forEach(room -> message.addRoomsBuilder()
                 .setDirectory(room.directory())
                 .setUsableBytes(room.usableBytes())

@@ -5,9 +5,11 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.replication.DataDirectory;
+import io.weirlog.replication.DiskWatch;
 import io.weirlog.replication.Partitions;
 import io.weirlog.replication.PartitionsConfig;
 import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.TimedStorage;
 import io.weirlog.server.Broker;
 import io.weirlog.server.DiskReserve;
 import io.weirlog.server.NodeStartException;
@@ -19,7 +21,9 @@ import io.weirlog.server.replication.MetadataIsrController;
 import io.weirlog.server.replication.StreamThreads;
 import io.weirlog.wire.BufferSource;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +43,7 @@ final class BrokerStorage implements AutoCloseable {
     private final Partitions partitions;
     private final BrokerId self;
     private final NodeMetadata metadata;
+    private final Map<Path, DiskWatch> watches = new LinkedHashMap<>();
 
     BrokerStorage(NodeConfig config, NodeIdentity identity, NodeMetadata metadata, MeterRegistry registry)
             throws NodeStartException {
@@ -47,6 +52,12 @@ final class BrokerStorage implements AutoCloseable {
         var logs = config.logs();
         try {
             folders = parts.opened(DataFolders.open(logs.directories(), config.dataDir(), identity));
+            folders.directories().stream()
+                    .filter(directory -> directory.problem().isEmpty())
+                    .map(DataDirectory::path)
+                    .forEach(path -> watches.put(
+                            path,
+                            metadata.disks().watch(path, path.resolve("..").normalize(), () -> 0)));
             isrController = parts.opened(new MetadataIsrController(config.nodeId(), metadata.client()));
             reserve = parts.opened(new DiskReserve(
                     folders.directories().stream().map(DataDirectory::path).toList(),
@@ -63,7 +74,7 @@ final class BrokerStorage implements AutoCloseable {
                     buffers));
             partitions = parts.opened(new Partitions(
                     config.nodeId(),
-                    new FileStorage(),
+                    new TimedStorage(new FileStorage(), this::watchOf),
                     new PartitionsConfig(
                             folders.directories(),
                             config.limits().shards(),
@@ -87,6 +98,18 @@ final class BrokerStorage implements AutoCloseable {
             parts.close();
             throw e;
         }
+    }
+
+    private Optional<DiskWatch> watchOf(Path file) {
+        return watches.entrySet().stream()
+                .filter(watch -> file.startsWith(watch.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    /// Of the data directories that could be used at the start.
+    Map<Path, DiskWatch> watches() {
+        return watches;
     }
 
     /// For streams between brokers, of either end.

@@ -15,6 +15,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.http.NodeMeters;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.internal.BrokerLife;
+import io.weirlog.server.internal.LateDisks;
 import io.weirlog.server.internal.NodeIdentity;
 import io.weirlog.server.relay.CallerHeader;
 import io.weirlog.server.replication.ReplicationApi;
@@ -28,9 +29,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -168,7 +172,7 @@ final class NodeBroker implements AutoCloseable {
                     metadata.connections(),
                     registered.epoch(),
                     incarnation,
-                    broker::appliedIndex);
+                    watchDisks());
             life = begun;
             var _ = begun.failure().thenAccept(failure::complete);
             while (!begun.awaitInService(IN_SERVICE_REPORT_INTERVAL)) {
@@ -196,6 +200,22 @@ final class NodeBroker implements AutoCloseable {
         } catch (IOException e) {
             throw new NodeStartException("cannot use " + cleanStop + ": " + e, e);
         }
+    }
+
+    private LateDisks watchDisks() {
+        // Each task applies the newest bar, so one that waits is enough.
+        var thread = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(1),
+                Thread.ofPlatform().daemon().name("weirlog-bar").factory(),
+                new ThreadPoolExecutor.DiscardPolicy());
+        parts.opened((AutoCloseable) thread::shutdown);
+        var late = new LateDisks(broker, partitions, storage.watches(), DiskWatchdog::nowMillis, thread);
+        parts.opened(metadata.disks().afterEachLook(late::tick));
+        return late;
     }
 
     /// Gives up after a while: the broker may have been fenced again. It serves then, but is not ready.

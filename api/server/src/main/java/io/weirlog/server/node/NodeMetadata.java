@@ -66,6 +66,7 @@ final class NodeMetadata implements AutoCloseable {
     private final NodeConfig config;
     private final NodeIdentity identity;
     private final NodeTls tls;
+    private final DiskWatchdog disks;
     private final Parts parts = new Parts();
     private final Optional<MetadataQuorum> quorum;
     private final NodeConnections connections;
@@ -97,9 +98,12 @@ final class NodeMetadata implements AutoCloseable {
         quorum = new QuorumStart(config, identity, tls, directory, executor)
                 .start(meters)
                 .map(parts::opened);
+        disks = parts.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
         connections = parts.opened(new NodeConnections(tls, executor));
+        var ownMember = quorum.map(
+                own -> parts.opened(new OwnMember(own, disks.watch(directory, directory, own::flushWaitMillis))));
         controllers = new Controllers(
-                config.nodeId(), internalAddresses(config), quorum.map(own -> (Supplier<QuorumRole>) own::role));
+                config.nodeId(), internalAddresses(config), ownMember.map(own -> (Supplier<QuorumRole>) own::role));
         feed = quorum.map(own -> (MetadataFeed) own.feed())
                 .orElseGet(() -> parts.opened(new RemoteFeed(identity, controllers, connections, new LocalFeed())));
         var own = new CompletableFuture<Submitter>();
@@ -132,8 +136,10 @@ final class NodeMetadata implements AutoCloseable {
                             EAGER_HEARTBEAT_MILLIS),
                     config.cluster().balance()));
             own.complete(controller);
-            var feeds = parts.opened(
-                    new FeedServer(feed, () -> hearsFromActive(quorum.get().role())));
+            var member = ownMember.orElseThrow();
+            var feeds = parts.opened(new FeedServer(feed, () -> hearsFromActive(member.role())));
+            parts.opened(disks.afterEachLook(() -> member.look(() -> new RemoteFeed(
+                    identity, controllers, connections, quorum.get().feed()))));
             var _ = quorum.get().removed().thenRunAsync(() -> followOthers(quorum.get(), feeds), executor);
             services.add(
                     new ControllerApi(identity, controllers, controller, router, feeds, quorum.get()::newestIndex));
@@ -290,6 +296,11 @@ final class NodeMetadata implements AutoCloseable {
     /// The port for the other controllers, if this is one.
     OptionalInt raftPort() {
         return quorum.map(own -> OptionalInt.of(own.raftPort())).orElseGet(OptionalInt::empty);
+    }
+
+    /// Watches the disk of the metadata, and those that a broker adds.
+    DiskWatchdog disks() {
+        return disks;
     }
 
     NodeTls tls() {

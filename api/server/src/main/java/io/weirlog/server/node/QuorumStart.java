@@ -101,8 +101,14 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
                         .map(one -> new QuorumConfig.Voter(one.id(), new Endpoint(one.host(), one.raftPort())))
                         .toList(),
                 new Endpoint(config.cluster().internalHost(), config.network().raftPort()),
-                QuorumConfig.Tuning.DEFAULT,
+                QuorumConfig.Tuning.DEFAULT.with(timeouts()),
                 tls.quorum());
+    }
+
+    /// No broker's disk can be acted on while the metadata wait for theirs, so these get half the time.
+    private QuorumConfig.Timeouts timeouts() {
+        var liveness = config.cluster().liveness();
+        return new QuorumConfig.Timeouts(liveness.electionTimeoutMillis(), liveness.diskTimeoutMillis() / 2);
     }
 
     /// The others go on calling the address that this controller was added with. One that its own configuration

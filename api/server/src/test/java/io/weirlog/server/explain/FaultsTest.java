@@ -88,6 +88,18 @@ class FaultsTest {
     }
 
     @Test
+    void aDiskHangs() {
+        scene.with(new Vitals(0, 0, 0, 0, 0, Map.of(), List.of(), Map.of("/data/a", 4_200L)))
+                .says(TWO, WELL);
+        var told = Words.of(Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER)
+                .findings()
+                .getFirst());
+        assertEquals(FindingKind.FINDING_KIND_DIRECTORY_LATE, told.kind());
+        assertSays("/data/a of broker 2 hangs", told.what());
+        assertSays("4200 ms", told.cause());
+    }
+
+    @Test
     void appendsAreRefusedSinceTheDiskIsFull() {
         scene.says(ONE, List.of("/data/a"), List.of(), WELL).says(TWO, WELL).says(THREE, WELL);
         var told = first(Explanations.append(scene.snapshot(), ORDERS), FindingKind.FINDING_KIND_DIRECTORY_FULL);
@@ -247,7 +259,8 @@ class FaultsTest {
                         new Vitals.Room(
                                 "/data/a", 9 * gib, 100 * gib, Double.POSITIVE_INFINITY, Map.of("orders", 40 * gib), 0),
                         new Vitals.Room("/data/b", 50 * gib, 100 * gib, 23, Map.of(), 0),
-                        new Vitals.Room("/data/c", 50 * gib, 100 * gib, 25, Map.of(), 0)));
+                        new Vitals.Room("/data/c", 50 * gib, 100 * gib, 25, Map.of(), 0)),
+                Map.of());
         scene.with(vitals).says(TWO, WELL);
         var told = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER).findings().stream()
                 .map(Words::of)

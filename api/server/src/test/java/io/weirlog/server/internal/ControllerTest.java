@@ -134,7 +134,8 @@ class ControllerTest {
                 synchronized (busy) {
                     controller
                             .open(new Unread())
-                            .heard(new Controller.Beat(BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE));
+                            .heard(new Controller.Beat(
+                                    BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE, List.of()));
                     var _ = controller.submit(again);
                 }
                 await("the cancel and the drain", () -> areDrains.size() == 2);
