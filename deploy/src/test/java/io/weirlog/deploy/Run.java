@@ -102,6 +102,16 @@ public final class Run implements AutoCloseable {
         return this;
     }
 
+    /// Gives the program a line, and leaves its input open.
+    public void send(String line) {
+        try {
+            process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            process.getOutputStream().flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /// Waits for a line.
     public String line(Predicate<String> condition) throws InterruptedException {
         var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);

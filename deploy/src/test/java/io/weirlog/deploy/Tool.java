@@ -33,6 +33,11 @@ public enum Tool {
             "git cat-file -e " + Released.V0_1_0.commit() + " && git cat-file -e " + Released.LATEST.commit()),
     SYSTEMD_ANALYZE("systemd-analyze (systemd)", "command -v systemd-analyze"),
     MOUNTS("the right to mount (root, and unshare)", "unshare --mount true"),
+    LOOP_DEVICES(
+            "loop devices, and the right to mount and freeze them (root, util-linux and e2fsprogs)",
+            "PATH=$PATH:/usr/sbin:/sbin; d=$(mktemp -d) || exit 1; mkdir $d/m && truncate -s 8M $d/i && mkfs.ext4 -q $d/i"
+                    + " && command -v fsfreeze && command -v setsid && unshare --mount --propagation private mount -o loop $d/i $d/m;"
+                    + " works=$?; rm -r $d; exit $works"),
     NETWORK_NAMESPACES(
             "the right to make network namespaces (root, and iproute2)",
             "n=wlp$$; ip link add $n type bridge || exit 1; ip netns add $n; works=$?; ip netns del $n; ip link del"
@@ -47,5 +52,10 @@ public enum Tool {
     Tool(String description, String probe) {
         this.description = description;
         this.probe = probe;
+    }
+
+    /// Whether it can be installed. A container may have no loop devices, whatever is installed in it.
+    boolean isInstallable() {
+        return this != LOOP_DEVICES;
     }
 }
