@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 /// Where in the product each known bug is put back.
 final class BugPatches {
     private static final String LIVENESS = "io.weirlog.metadata.controller.BrokerLiveness";
+    private static final String LATE_REPLICAS = "io.weirlog.metadata.controller.LateReplicas";
     private static final String LEADER_ROLE = "io.weirlog.replication.LeaderRole";
     private static final String FOLLOWER_ROLE = "io.weirlog.replication.FollowerRole";
 
@@ -109,6 +110,9 @@ final class BugPatches {
             case READS_JUDGED_BY_OLD_WATERMARK ->
                 List.of(former("io.weirlog.server.consume.PartitionReads", "readLeader", "comingEnd", "watermark"));
             case LEADERSHIP_NOT_PROVED -> List.of(former(LEADER_ROLE, "confirm", "add", "confirmAtOnce"));
+            case HUNG_LEADER_STAYS -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", false));
+            case HUNG_REPLICA_REJOINS -> List.of(new Patch.Skip("io.weirlog.server.Broker", "bar"));
+            case SLOW_ALIKE_LEAVE -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", true));
             // In the roles, in transactions, or in the simulated machines and quorum.
             default -> TransactionBugPatches.of(bug);
         };

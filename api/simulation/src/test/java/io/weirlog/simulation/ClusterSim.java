@@ -33,6 +33,7 @@ public final class ClusterSim {
     final SimCommittedReaders committedReaders;
     final SimFaults faults;
     final SimDamage damage;
+    final SimHangs hangs;
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<TopicPartition> partitionIds = new ArrayList<>();
     private boolean calm;
@@ -61,6 +62,7 @@ public final class ClusterSim {
         this.committedReaders = new SimCommittedReaders(this);
         this.faults = new SimFaults(this);
         this.damage = new SimDamage(this, seed);
+        this.hangs = new SimHangs(this, seed);
         for (var i = 0; i < plan.partitions(); i++) {
             partitionIds.add(new TopicPartition(TOPIC, i));
         }
@@ -146,10 +148,12 @@ public final class ClusterSim {
         committedReaders.start();
         world.after(2_000_000, faults::next);
         damage.start();
+        hangs.start();
         while (world.runNext(plan.calmMicros())) {}
         calm = true;
         world.say(() -> "calm");
         faults.end();
+        hangs.end();
         var rest = new SimRest(this);
         rest.restartWhereDisksFailed();
         while (world.runNext(plan.calmMicros() + 2_000_000)) {}
@@ -170,6 +174,7 @@ public final class ClusterSim {
             }
         }
         transactions.checkEnd();
+        hangs.checkAtRest(rest);
         return new Result(
                 world.events(),
                 world.nowMicros(),

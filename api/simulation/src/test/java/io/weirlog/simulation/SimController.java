@@ -6,6 +6,8 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
+import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.core.MetadataCommand;
 import java.util.List;
 
@@ -18,12 +20,14 @@ final class SimController {
 
     private final ClusterSim cluster;
     private final BrokerLiveness liveness;
+    private final LateReplicas late;
     private boolean active;
 
     SimController(ClusterSim cluster) {
         this.cluster = cluster;
         this.liveness = new BrokerLiveness(
                 new BrokerLiveness.Times(cluster.plan.sessionMillis(), BROKEN_STREAM_GRACE_MILLIS, EAGER_MILLIS));
+        this.late = new LateReplicas(cluster.plan.sessionMillis());
     }
 
     void start() {
@@ -42,6 +46,7 @@ final class SimController {
         boolean leads = !cluster.metadata.isAway();
         if (leads != active) {
             active = leads;
+            late.deactivate();
             step(leads ? new Event.Activated(nowMillis()) : new Event.Deactivated());
         }
     }
@@ -55,6 +60,27 @@ final class SimController {
                 life.incarnation(),
                 appliedIndex,
                 BrokerLiveness.Wish.SERVE));
+        life.hangs().late().ifPresent(disks -> judgeDisks(life, epoch, disks.slowDirectories()));
+    }
+
+    private void judgeDisks(SimLife life, BrokerEpoch epoch, List<DiskDelay> disks) {
+        var leaving = late.heard(image(), nowMillis(), life.id(), epoch, disks);
+        var barred = late.barred(nowMillis());
+        for (var node : cluster.nodes()) {
+            if (!barred.isEmpty()
+                    && (node.number() == life.number() || !leaving.isEmpty())
+                    && cluster.network.reachesController(node.number())) {
+                node.life()
+                        .ifPresent(told ->
+                                told.after(200, () -> told.hangs().late().ifPresent(own -> own.bar(barred))));
+            }
+        }
+        if (!leaving.isEmpty()) {
+            cluster.world.count("replicas on a late disk asked to leave");
+            cluster.metadata.propose(
+                    new MetadataCommand.AlterIsr(cluster.metadata.newRequest(), life.id(), epoch, leaving),
+                    _ -> late.proposalEnded(life.id()));
+        }
     }
 
     /// A broken connection is noticed before a session ends.

@@ -45,10 +45,12 @@ final class SimExecution implements Execution {
         public void wake() {
             if (!scheduled) {
                 scheduled = true;
-                life.after(micros(random.nextInt(20) == 0 ? 2_000 : 50), () -> {
-                    scheduled = false;
-                    take();
-                });
+                life.after(
+                        micros(random.nextInt(20) == 0 ? 2_000 : 50),
+                        () -> life.hangs().writing(() -> {
+                            scheduled = false;
+                            take();
+                        }));
             }
         }
 
@@ -70,10 +72,12 @@ final class SimExecution implements Execution {
                 wake();
             } else if (turns.hasDeadlines() && !ticks) {
                 ticks = true;
-                life.after(TimeUnit.MILLISECONDS.toMicros(Turns.TICK_MILLIS), () -> {
-                    ticks = false;
-                    take();
-                });
+                life.after(
+                        TimeUnit.MILLISECONDS.toMicros(Turns.TICK_MILLIS),
+                        () -> life.hangs().writing(() -> {
+                            ticks = false;
+                            take();
+                        }));
             }
         }
 
@@ -116,10 +120,11 @@ final class SimExecution implements Execution {
                 throw new RejectedExecutionException("the pool is closed");
             }
             underWay++;
-            life.after(delay(), () -> {
+            Runnable counted = () -> {
                 underWay--;
                 task.run();
-            });
+            };
+            life.after(delay(), job == Job.STREAM ? counted : () -> life.hangs().syncing(counted));
         }
 
         @Override

@@ -52,6 +52,7 @@ final class SimLife {
     private final int ordinal;
     private final Random random;
     private final SimFeed feed;
+    private final SimDisk hangs;
     private final @Nullable PartitionView[] lookedAt;
     private final long[] endsSeen;
     private final MetadataIsrController isrController;
@@ -76,6 +77,7 @@ final class SimLife {
         this.lookedAt = new PartitionView[cluster.plan.partitions()];
         this.endsSeen = new long[cluster.plan.partitions()];
         this.feed = new SimFeed(this, cluster.metadata, random, metadataPosition);
+        this.hangs = new SimDisk(this);
         this.isrController = new MetadataIsrController(id(), client(), task -> after(100_000, task));
     }
 
@@ -93,6 +95,10 @@ final class SimLife {
 
     FaultyStorage disk() {
         return disk;
+    }
+
+    SimDisk hangs() {
+        return hangs;
     }
 
     Partitions partitions() {
@@ -236,6 +242,9 @@ final class SimLife {
                         node.crash();
                     }));
             broker = new Broker(id(), partitions, Duration.ofDays(1));
+            if (cluster.hangs.isOn()) {
+                hangs.watch(broker, node.folders());
+            }
             reads = new ReadPort(feed, partitions, id(), new SimScheduler(this));
             coordinators = new CoordinatorPort(
                     id(), partitions, clock, task -> after(random.nextInt(200), task), new SimScheduler(this));
@@ -376,6 +385,7 @@ final class SimLife {
     /// @return whether nothing has to be recovered
     boolean stop() {
         stopping = true;
+        hangs.answer();
         isrController.close();
         partitions().close();
         return opened && partitions().closedCleanly();

@@ -71,6 +71,12 @@ public enum Bug {
     READS_JUDGED_BY_OLD_WATERMARK,
     /// R3: a leader gives final answers without a proof of leadership, also after it was replaced.
     LEADERSHIP_NOT_PROVED,
+    /// A leader whose disk hangs keeps its partitions.
+    HUNG_LEADER_STAYS,
+    /// A replica whose disk hangs has every record of an idle partition, and is taken back at once.
+    HUNG_REPLICA_REJOINS,
+    /// Replicas leave although all disks are slow alike.
+    SLOW_ALIKE_LEAVE,
     /// KIP-890: a batch that comes after the end of its transaction begins one that nobody ends.
     TRANSACTION_BEGINS_UNCONFIRMED,
     /// That a transaction is open was said before its marker came, and counts for the batch after it.

@@ -1,0 +1,141 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/// Lets disks hang: among the other faults, where the oracle checks safety, and in the cluster at rest, where the
+/// outcome is certain.
+final class SimHangs {
+    /// Hangs add events, which changes a run. So only seeds from here on that end in 9 have them; the seeds that
+    /// were recorded without hangs are not among these.
+    private static final long FIRST_SEED = 500;
+
+    /// The timeout, and ample time for the controller and the metadata.
+    private static final long SETTLE_MICROS = 1000 * SimDisk.TIMEOUT_MILLIS + 1_500_000;
+
+    private final ClusterSim cluster;
+    private final SimWorld world;
+    private final Random random;
+    private final boolean isOn;
+
+    SimHangs(ClusterSim cluster, long seed) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.random = world.random("hangs");
+        this.isOn = areIn(seed);
+    }
+
+    static boolean areIn(long seed) {
+        return seed >= FIRST_SEED && seed % 10 == 9;
+    }
+
+    boolean isOn() {
+        return isOn;
+    }
+
+    void start() {
+        if (!isOn) {
+            return;
+        }
+        world.after(1_000_000 + random.nextInt(4_000_000), () -> {
+            if (cluster.isCalm()) {
+                return;
+            }
+            start();
+            var nodes = random.nextInt(5) == 0
+                    ? cluster.nodes()
+                    : List.of(cluster.node(1 + random.nextInt(cluster.plan.nodes())));
+            for (var node : nodes) {
+                hang(node, anyHang());
+                world.after(200_000 + random.nextInt(4_000_000), () -> answer(node));
+            }
+        });
+    }
+
+    private SimDisk.Hang anyHang() {
+        return random.nextBoolean() ? SimDisk.Hang.SYNCS : SimDisk.Hang.WRITES;
+    }
+
+    private void hang(SimNode node, SimDisk.Hang hang) {
+        node.life().ifPresent(life -> {
+            world.count("disk hangs: " + hang.name());
+            world.note("hang", node.number(), hang.name().hashCode(), 0);
+            world.say(() -> "the disk of " + node + " hangs: " + hang);
+            life.hangs().hang(hang);
+        });
+    }
+
+    private void answer(SimNode node) {
+        world.say(() -> "the disk of " + node + " answers");
+        node.life().ifPresent(life -> life.hangs().answer());
+    }
+
+    /// All disks answer again.
+    void end() {
+        if (isOn) {
+            cluster.nodes().forEach(this::answer);
+        }
+    }
+
+    /// For a cluster at rest, which it leaves at rest.
+    void checkAtRest(SimRest rest) {
+        var id = cluster.partitionIds().getFirst();
+        if (!isOn || cluster.latestPartition(id).inSyncReplicas().size() < 2) {
+            return;
+        }
+        // Disks that were late among the faults may still count as slow.
+        awaitPrompt();
+        checkThatALeaderLeaves(id);
+        awaitPrompt();
+        rest.awaitRest();
+        checkThatNothingMoves(id);
+        awaitPrompt();
+        rest.awaitRest();
+    }
+
+    private void awaitPrompt() {
+        var untilMicros = world.nowMicros() + 70_000_000;
+        while (!areAllPrompt()) {
+            ClusterOracle.check(world.nowMicros() < untilMicros, "liveness: a disk that answers still counts as slow");
+            cluster.runFor(200_000);
+        }
+        cluster.runFor(200_000); // The controller hears of it.
+    }
+
+    private boolean areAllPrompt() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.life().flatMap(life -> life.hangs().late()).stream())
+                .allMatch(late -> late.slowDirectories().isEmpty());
+    }
+
+    private void checkThatALeaderLeaves(TopicPartition id) {
+        BrokerId leader = cluster.latestPartition(id).leader().orElseThrow();
+        hang(cluster.node(leader.value()), anyHang());
+        cluster.runFor(SETTLE_MICROS);
+        var moved = cluster.latestPartition(id);
+        ClusterOracle.check(
+                moved.leader().isPresent() && !moved.leader().equals(Optional.of(leader)),
+                "liveness: the disk of %s hangs, and no other broker leads",
+                leader);
+        cluster.runFor(SETTLE_MICROS);
+        ClusterOracle.check(
+                cluster.latestPartition(id).equals(moved)
+                        && !moved.inSyncReplicas().contains(leader),
+                "liveness: the disk of %s hangs, and its replica does not stay out of sync",
+                leader);
+        world.count("hung leader replaced at rest");
+        end();
+    }
+
+    private void checkThatNothingMoves(TopicPartition id) {
+        var before = cluster.latestPartition(id);
+        cluster.nodes().forEach(node -> hang(node, SimDisk.Hang.SYNCS));
+        cluster.runFor(SETTLE_MICROS);
+        ClusterOracle.check(
+                cluster.latestPartition(id).equals(before), "liveness: all disks hang alike, and a replica has left");
+        end();
+    }
+}
