@@ -61,7 +61,9 @@ class LostMarkerTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws NodeStartException {
-        cluster = new TestCluster(folder, 3, 1).with(COORDINATOR, ConfigKeys.KAFKA_PORT, "0");
+        cluster = new TestCluster(folder, 3, 1)
+                .with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")
+                .with(COORDINATOR, ConfigKeys.KAFKA_PORT, "0");
         startCoordinator();
         init("billing"); // Creates `__transactions` while there is no other broker.
         cluster.start(LEADER, FOLLOWER);

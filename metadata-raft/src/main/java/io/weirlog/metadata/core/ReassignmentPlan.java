@@ -99,6 +99,27 @@ public sealed interface ReassignmentPlan {
         return new Planned(moves);
     }
 
+    /// More replicas, on brokers in service, for the topic's partitions that have fewer than `replicas`. Partitions
+    /// that are moving, or have no leader to copy from, are left out.
+    static List<Move> growth(MetadataState state, TopicImage topic, int replicas) {
+        var candidates = candidates(state, broker -> state.isServing(broker.id()));
+        var growing = topic.partitions().stream()
+                .filter(partition -> partition.replicas().size() < replicas)
+                .filter(partition ->
+                        partition.reassignment().isEmpty() && partition.leader().isPresent())
+                .filter(partition -> candidates.stream()
+                        .anyMatch(one -> !partition.replicas().contains(one.id())))
+                .toList();
+        var spread = new ReplicaSpread(candidates, broker -> rack(state, broker));
+        growing.forEach(partition -> spread.add(partition.replicas()));
+        spread.grow(replicas);
+        var moves = new ArrayList<Move>();
+        for (int i = 0; i < growing.size(); i++) {
+            add(moves, topic, growing.get(i), spread.replicas(i));
+        }
+        return moves;
+    }
+
     private static void add(List<Move> moves, TopicImage topic, PartitionImage partition, List<BrokerId> target) {
         if (!target.equals(partition.settledReplicas())) {
             var id = new TopicPartition(topic.id(), partition.partition());

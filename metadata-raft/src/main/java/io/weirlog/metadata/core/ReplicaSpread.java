@@ -72,6 +72,22 @@ final class ReplicaSpread {
         }
     }
 
+    /// Adds replicas until each partition has `count` or is on all candidates, and evens out the preferred leaders. No
+    /// existing replica moves.
+    void grow(int count) {
+        var order = Comparator.<Candidate>comparingInt(candidate -> count(candidate.id()))
+                .thenComparingInt(this::load);
+        for (var replicas : partitions) {
+            while (replicas.size() < count && !replicas.containsAll(ids)) {
+                var added = best(replicas, replicas.size(), order);
+                replicas.add(added);
+                holds.merge(added, 1, Integer::sum);
+                gains.merge(added, 1, Integer::sum);
+            }
+        }
+        balanceLeaders();
+    }
+
     private int load(Candidate candidate) {
         return candidate.load() + gains.getOrDefault(candidate.id(), 0);
     }
@@ -89,8 +105,12 @@ final class ReplicaSpread {
         while (moveOne()) {
             // Each step brings two brokers closer to each other, so it ends.
         }
+        balanceLeaders();
+    }
+
+    private void balanceLeaders() {
         while (swapOne()) {
-            // The same.
+            // Each step brings two brokers closer to each other, so it ends.
         }
     }
 

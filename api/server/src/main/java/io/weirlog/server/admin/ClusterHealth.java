@@ -2,6 +2,7 @@ package io.weirlog.server.admin;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.PartitionImage;
+import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
 import io.weirlog.server.explain.ClusterFinding;
 import io.weirlog.server.explain.LeaderlessPartitions;
@@ -122,6 +123,13 @@ final class ClusterHealth {
                 "partition has replicas that are not in sync",
                 "partitions have replicas that are not in sync",
                 partitions(snapshot.image(), PartitionCauses::isUnderReplicated));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_INCOMPLETE_INTERNAL_TOPICS,
+                "internal topic is less replicated than the cluster allows",
+                "internal topics are less replicated than the cluster allows",
+                InternalTopicRules.topics(snapshot.image()).stream()
+                        .flatMap(topic -> InternalTopicRules.shortfall(snapshot.image(), topic).stream())
+                        .toList());
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FENCED_BROKERS,
                 "broker is out of service",

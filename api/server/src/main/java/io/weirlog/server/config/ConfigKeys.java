@@ -314,6 +314,11 @@ public final class ConfigKeys {
             Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 4 / MIB * MIB)),
             "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
                     + " of the heap. Each user gets a share of it.");
+    public static final ConfigKey<Duration> INTERNAL_TOPICS_CHECK_INTERVAL = key(
+            "internal.topics.check.interval",
+            ConfigTypes.duration(Duration.ofMillis(100), Duration.ofHours(24)),
+            "5s",
+            "Controllers: how often __offsets and __transactions are checked for missing replicas.");
     public static final ConfigKey<Integer> GROUP_MAX_SIZE =
             key("group.max.size", ConfigTypes.integer(1, 10_000), "1000", "How many members a group may have.");
     public static final ConfigKey<Integer> GROUP_MIN_SESSION_TIMEOUT_MS = key(
@@ -501,6 +506,7 @@ public final class ConfigKeys {
             AUTO_LEADER_REBALANCE_ENABLE,
             LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
             LEADER_IMBALANCE_PER_BROKER_PERCENTAGE,
+            INTERNAL_TOPICS_CHECK_INTERVAL,
             SHARDS,
             MAX_REQUEST_BYTES,
             REQUEST_MEMORY_BYTES,

@@ -330,7 +330,9 @@ public record NodeConfig(
     /// Bounds on the state of coordinators.
     ///
     /// @param memoryBytes the heap for groups and transactions together
-    public record Coordination(long memoryBytes, GroupLimits groups, TransactionLimits transactions) {
+    /// @param topicCheckInterval how often the active controller checks the replicas of the internal topics
+    public record Coordination(
+            long memoryBytes, Duration topicCheckInterval, GroupLimits groups, TransactionLimits transactions) {
         /// The heap for groups, and again for transactions.
         public long memoryBytesPerKind() {
             return memoryBytes / 2;

@@ -314,6 +314,7 @@ public final class NodeConfigLoader {
     private static NodeConfig.Coordination coordination(Map<String, Setting> settings) {
         return new NodeConfig.Coordination(
                 value(settings, ConfigKeys.COORDINATOR_MEMORY_BYTES),
+                value(settings, ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL),
                 new NodeConfig.GroupLimits(
                         value(settings, ConfigKeys.GROUP_MAX_SIZE),
                         value(settings, ConfigKeys.GROUP_MIN_SESSION_TIMEOUT_MS),

@@ -28,6 +28,7 @@ import io.weirlog.server.internal.ControllerApi;
 import io.weirlog.server.internal.Controllers;
 import io.weirlog.server.internal.FeedServer;
 import io.weirlog.server.internal.IndexWaiters;
+import io.weirlog.server.internal.InternalTopicUpkeep;
 import io.weirlog.server.internal.NewestMetadata;
 import io.weirlog.server.internal.NodeConnections;
 import io.weirlog.server.internal.NodeIdentity;
@@ -136,6 +137,11 @@ final class NodeMetadata implements AutoCloseable {
                             EAGER_HEARTBEAT_MILLIS),
                     config.cluster().balance()));
             own.complete(controller);
+            parts.opened(new InternalTopicUpkeep(
+                    quorum.get()::role,
+                    quorum.get()::submit,
+                    feed,
+                    config.coordination().topicCheckInterval()));
             var member = ownMember.orElseThrow();
             var feeds = parts.opened(new FeedServer(feed, () -> hearsFromActive(member.role())));
             parts.opened(disks.afterEachLook(() -> member.look(() -> new RemoteFeed(

@@ -1,0 +1,81 @@
+package io.weirlog.server;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.CheckHealthRequest;
+import io.weirlog.v1.CommitOffsetsRequest;
+import io.weirlog.v1.DescribeTopicRequest;
+import io.weirlog.v1.FetchOffsetsRequest;
+import io.weirlog.v1.HealthProblem;
+import io.weirlog.v1.HealthProblemKind;
+import io.weirlog.v1.InitTransactionsRequest;
+import io.weirlog.v1.OffsetCommit;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The internal topics follow a cluster that grows from one broker to three.
+@Tag("long")
+@Timeout(180)
+class GrowingClusterTest {
+    private static boolean hasReplicas(TestNode node, int count) {
+        return List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS).stream()
+                .flatMap(name -> node
+                        .admin()
+                        .describeTopic(
+                                DescribeTopicRequest.newBuilder().setName(name).build())
+                        .getTopic()
+                        .getPartitionsList()
+                        .stream())
+                .allMatch(partition -> partition.getInSyncReplicasCount() == count);
+    }
+
+    private static List<String> problems(TestNode node) {
+        return node.cluster().checkHealth(CheckHealthRequest.getDefaultInstance()).getProblemsList().stream()
+                .filter(problem ->
+                        problem.getKind() == HealthProblemKind.HEALTH_PROBLEM_KIND_INCOMPLETE_INTERNAL_TOPICS)
+                .map(HealthProblem::getMessage)
+                .toList();
+    }
+
+    @Test
+    void theInternalTopicsGetTheirReplicasAndHealthNamesThemUntilThen(@TempDir Path folder) {
+        try (var cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
+            cluster.start(1);
+            var first = cluster.node(1);
+            first.create("orders", 1);
+            var commit = CommitOffsetsRequest.newBuilder()
+                    .setGroupId("readers")
+                    .addOffsets(OffsetCommit.newBuilder().setTopic("orders").setNote("kept"));
+            assertFalse(
+                    first.groups().commitOffsets(commit.build()).getResults(0).hasProblem());
+            var _ = first.transactions()
+                    .initTransactions(InitTransactionsRequest.newBuilder()
+                            .setTransactionalId("billing")
+                            .build());
+            assertEquals(List.of(), problems(first));
+
+            cluster.start(2, 3);
+            await(
+                    () -> problems(first)
+                            .equals(
+                                    List.of(
+                                            "2 internal topics are less replicated than the cluster allows: __offsets has 1 of 3 replicas, __transactions has 1 of 3 replicas")));
+
+            cluster.with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "100ms").restart(1);
+            var node = cluster.node(1);
+            await(() -> hasReplicas(node, 3) && problems(node).isEmpty());
+
+            var fetch = FetchOffsetsRequest.newBuilder().setGroupId("readers").build();
+            assertEquals("kept", node.groups().fetchOffsets(fetch).getOffsets(0).getNote());
+        }
+    }
+}

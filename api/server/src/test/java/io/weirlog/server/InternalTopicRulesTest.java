@@ -1,0 +1,128 @@
+package io.weirlog.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.BrokerImage;
+import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.core.MetadataCommand;
+import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.core.RequestId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class InternalTopicRulesTest {
+    private static final Map<String, String> OF_ONE_NODE =
+            Map.of("min.insync.replicas", "1", "delete.retention.ms", "1000");
+
+    private MetadataState state = MetadataState.EMPTY;
+
+    private void register(int id, String rack, boolean fenced) {
+        state = state.evolve(new MetadataEvent.BrokerRegistered(new BrokerImage(
+                new BrokerId(id),
+                new BrokerEpoch(id),
+                Optional.of(rack),
+                Map.of(),
+                fenced,
+                false,
+                new UUID(2, id),
+                List.of(),
+                FeatureRange.SUPPORTED)));
+    }
+
+    private static List<BrokerId> brokers(int count) {
+        return IntStream.rangeClosed(1, count).mapToObj(BrokerId::new).toList();
+    }
+
+    /// Six partitions on the first brokers, all led by broker 1.
+    private static TopicImage topic(int replicas, int inSync, Map<String, String> configs) {
+        var partitions = IntStream.range(0, 6)
+                .mapToObj(i -> new PartitionImage(
+                        i,
+                        brokers(replicas),
+                        brokers(inSync),
+                        brokers(inSync).stream().findFirst(),
+                        new LeaderEpoch(0),
+                        0))
+                .toList();
+        return new TopicImage(InternalTopics.OFFSETS, new TopicId(new UUID(1, 1)), partitions, configs);
+    }
+
+    private Optional<MetadataCommand> change(TopicImage topic) {
+        return InternalTopicRules.nextChange(MetadataImage.of(state), topic, new RequestId(new UUID(3, 3)));
+    }
+
+    private Optional<String> shortfall(TopicImage topic) {
+        return InternalTopicRules.shortfall(MetadataImage.of(state), topic);
+    }
+
+    private Map<String, String> set(TopicImage topic) {
+        return assertInstanceOf(
+                        MetadataCommand.AlterTopicConfigs.class, change(topic).orElseThrow())
+                .set();
+    }
+
+    @Test
+    void replicasAreAddedInOtherRacksAndTheLeadersAreSpread() {
+        register(1, "a", false);
+        register(2, "b", false);
+        register(3, "c", false);
+        register(4, "a", false);
+        var targets = assertInstanceOf(
+                        MetadataCommand.AlterReassignments.class,
+                        change(topic(1, 1, OF_ONE_NODE)).orElseThrow())
+                .moves()
+                .stream()
+                .map(move -> move.target().orElseThrow())
+                .toList();
+        targets.forEach(target -> assertEquals(Set.copyOf(brokers(3)), Set.copyOf(target)));
+        assertEquals(
+                List.of(2L, 2L, 2L),
+                List.copyOf(targets.stream()
+                        .collect(Collectors.groupingBy(List::getFirst, Collectors.counting()))
+                        .values()));
+        assertEquals(Optional.empty(), change(topic(1, 0, OF_ONE_NODE)), "there is no leader to copy from");
+    }
+
+    @Test
+    void aBrokerThatIsDownGetsNoReplicaButCountsAsMissing() {
+        register(1, "a", false);
+        register(2, "a", false);
+        var topic = topic(2, 2, OF_ONE_NODE);
+        assertEquals(Optional.empty(), shortfall(topic));
+        register(3, "a", true);
+        assertEquals(Optional.empty(), change(topic));
+        assertEquals(Optional.of("__offsets has 2 of 3 replicas"), shortfall(topic));
+    }
+
+    @Test
+    void minInSyncRisesOnceThreeReplicasAreInSync() {
+        IntStream.rangeClosed(1, 3).forEach(id -> register(id, "a", false));
+        assertEquals(Optional.empty(), change(topic(3, 2, OF_ONE_NODE)));
+        assertEquals(Optional.of("__offsets has min.insync.replicas=1"), shortfall(topic(3, 2, OF_ONE_NODE)));
+        assertEquals(Map.of("min.insync.replicas", "2"), set(topic(3, 3, OF_ONE_NODE)));
+        var chosen = topic(3, 3, Map.of("min.insync.replicas", "3", "delete.retention.ms", "1"));
+        assertEquals(Optional.empty(), change(chosen));
+        assertEquals(Optional.empty(), shortfall(chosen));
+    }
+
+    @Test
+    void aTopicOfAnOlderVersionGetsAShortRetentionOfTombstones() {
+        register(1, "a", false);
+        assertEquals(Map.of("delete.retention.ms", "600000"), set(topic(1, 1, Map.of("min.insync.replicas", "1"))));
+    }
+}
