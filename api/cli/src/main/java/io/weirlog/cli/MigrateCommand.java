@@ -1,7 +1,6 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import io.weirlog.cli.migrate.Forecast;
 import io.weirlog.cli.migrate.Migration;
 import io.weirlog.cli.migrate.Outcome;
 import io.weirlog.cli.migrate.Terms;
@@ -9,6 +8,10 @@ import io.weirlog.cli.migrate.TopicPlan;
 import io.weirlog.cli.migrate.Watcher;
 import io.weirlog.kafka.migrate.KafkaSource;
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -21,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -38,10 +42,6 @@ import picocli.CommandLine.Spec;
         })
 final class MigrateCommand implements Callable<Integer> {
     private static final String ADDRESSES = "bootstrap.servers";
-    private static final String AGAIN = "Next: run the same command again to copy what is written meanwhile. To move"
-            + " over, stop the programs that use these topics in Kafka, and run it with --finish.";
-    private static final String MOVED = "Next: give your programs the address of Weirlog's kafka.port as"
-            + " bootstrap.servers, and start them. Groups go on where they were.";
 
     private final Streams streams;
 
@@ -76,6 +76,13 @@ final class MigrateCommand implements Callable<Integer> {
     private List<Pattern> groups = List.of();
 
     @Option(
+            names = "--skip-group",
+            paramLabel = "PATTERN",
+            description = "Leave groups behind whose whole name matches this, and open their topics without them; may"
+                    + " be repeated.")
+    private List<Pattern> skippedGroups = List.of();
+
+    @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
             description = "How many brokers hold each partition; default 3, or as many as there are.")
@@ -88,7 +95,9 @@ final class MigrateCommand implements Callable<Integer> {
                     + " may be repeated.")
     private Map<String, String> configs = new TreeMap<>();
 
-    @Option(names = "--dry-run", description = "Show what would be copied, and end.")
+    @Option(
+            names = "--dry-run",
+            description = "Show what would be copied, what would differ and what cannot be moved, and end.")
     private boolean dryRun;
 
     @Option(
@@ -110,6 +119,7 @@ final class MigrateCommand implements Callable<Integer> {
         var terms = new Terms(
                 name -> matches(topics, name),
                 name -> matches(groups, name),
+                name -> !skippedGroups.isEmpty() && matches(skippedGroups, name),
                 replicationFactor.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 Converters.plainConfigs(configs),
                 !noCompare,
@@ -122,8 +132,7 @@ final class MigrateCommand implements Callable<Integer> {
                 throw new CommandFailed("the Kafka cluster has no such topic");
             }
             if (dryRun) {
-                output.print(streams.out(), () -> table(plan), () -> json(plan));
-                return ExitCode.OK;
+                return tell(migration.forecast(plan));
             }
             tellLeftOut(plan);
             // The process ends as soon as this is closed.
@@ -138,12 +147,15 @@ final class MigrateCommand implements Callable<Integer> {
                 || patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches());
     }
 
-    private Map<String, String> properties() throws IOException {
+    private Map<String, String> properties() throws IOException, CommandFailed {
         var properties = new HashMap<String, String>();
         if (fromConfig.isPresent()) {
             var file = new Properties();
-            try (var reader = Files.newBufferedReader(fromConfig.get())) {
-                file.load(reader);
+            try {
+                file.load(new StringReader(text(fromConfig.get())));
+            } catch (IllegalArgumentException malformedEscape) {
+                throw new CommandFailed(fromConfig.get()
+                        + " has a backslash before a u that begins no Unicode escape: write two backslashes");
             }
             file.stringPropertyNames().forEach(name -> properties.put(name, file.getProperty(name)));
         }
@@ -152,6 +164,20 @@ final class MigrateCommand implements Callable<Integer> {
             throw new ParameterException(command.commandLine(), "name the Kafka cluster: --from host:port");
         }
         return properties;
+    }
+
+    /// Latin-1 is the encoding of properties files, but many are written in UTF-8.
+    private static String text(Path file) throws IOException {
+        var bytes = Files.readAllBytes(file);
+        try {
+            var text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            return text.startsWith("\ufeff") ? text.substring(1) : text;
+        } catch (CharacterCodingException notUtf8) {
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
     }
 
     private Outcome run(Migration migration, List<TopicPlan> plan, Interruption interruption)
@@ -185,103 +211,20 @@ final class MigrateCommand implements Callable<Integer> {
     }
 
     private int tell(Outcome outcome) {
-        output.print(streams.out(), () -> table(outcome), () -> json(outcome));
-        outcome.topics().forEach(topic -> complain("topic " + topic.name(), topic.problem()));
-        outcome.groups().forEach(group -> complain("group " + group.name(), group.problem()));
+        output.print(streams.out(), () -> MigrateOutput.table(outcome, finish), () -> MigrateOutput.json(outcome));
+        outcome.topics().forEach(topic -> remark("topic " + topic.name(), topic.notes(), topic.problem()));
+        outcome.groups().forEach(group -> remark("group " + group.name(), List.of(), group.problem()));
         return outcome.isComplete() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private void complain(String what, Optional<String> problem) {
-        problem.ifPresent(why -> streams.err().println("weirlog: " + ErrorLines.oneLine(what + ": " + why)));
+    private int tell(List<Forecast> forecasts) {
+        output.print(streams.out(), () -> MigrateOutput.table(forecasts), () -> MigrateOutput.json(forecasts));
+        forecasts.forEach(topic -> remark("topic " + topic.plan().name(), topic.notes(), topic.problem()));
+        return forecasts.stream().allMatch(topic -> topic.problem().isEmpty()) ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private static String table(List<TopicPlan> plan) {
-        var table = new TextTable("TOPIC", "PARTITIONS", "OFFSETS TO COPY", "IN WEIRLOG", "CONFIGS LEFT OUT");
-        plan.forEach(topic -> table.row(
-                topic.name(),
-                topic.topic().partitions(),
-                Quantities.number(topic.toCopy()),
-                words(topic.copy()),
-                String.join(", ", topic.topic().leftOut())));
-        return table.toString();
-    }
-
-    private static String words(TopicPlan.Copy copy) {
-        return switch (copy) {
-            case TopicPlan.Copy.Missing _ -> "not there yet";
-            case TopicPlan.Copy.Begun _ -> "a copy, not finished";
-            case TopicPlan.Copy.Open(var moved) -> moved ? "moved" : "another topic of that name";
-            case TopicPlan.Copy.Unknown(var why) -> "unknown: " + why;
-        };
-    }
-
-    private static JsonArray json(List<TopicPlan> plan) {
-        var array = new JsonArray();
-        for (var topic : plan) {
-            var json = new JsonObject();
-            json.addProperty("topic", topic.name());
-            json.addProperty("partitions", topic.topic().partitions());
-            json.addProperty("offsets_to_copy", topic.toCopy());
-            json.addProperty("in_weirlog", words(topic.copy()));
-            var leftOut = new JsonArray();
-            topic.topic().leftOut().forEach(leftOut::add);
-            json.add("configs_left_out", leftOut);
-            array.add(json);
-        }
-        return array;
-    }
-
-    private String table(Outcome outcome) {
-        var table = new TextTable("TOPIC", "PARTITIONS", "OFFSETS COPIED", "RECORDS COMPARED", "STATE");
-        outcome.topics()
-                .forEach(topic -> table.row(
-                        topic.name(),
-                        topic.partitions(),
-                        Quantities.number(topic.copied()),
-                        Quantities.number(topic.compared()),
-                        word(topic.state())));
-        var text = new StringBuilder(table.toString());
-        if (!outcome.groups().isEmpty()) {
-            var groupTable = new TextTable("GROUP", "PARTITIONS MOVED");
-            outcome.groups().forEach(group -> groupTable.row(group.name(), group.partitions()));
-            text.append(System.lineSeparator()).append(System.lineSeparator()).append(groupTable);
-        }
-        return outcome.isComplete()
-                ? text + System.lineSeparator() + System.lineSeparator() + (finish ? MOVED : AGAIN)
-                : text.toString();
-    }
-
-    private static String word(Outcome.State state) {
-        return switch (state) {
-            case COPIED -> "copied";
-            case OPEN -> "moved";
-            case FAILED -> "not moved";
-        };
-    }
-
-    private static JsonObject json(Outcome outcome) {
-        var topics = new JsonArray();
-        for (var topic : outcome.topics()) {
-            var json = new JsonObject();
-            json.addProperty("topic", topic.name());
-            json.addProperty("partitions", topic.partitions());
-            json.addProperty("offsets_copied", topic.copied());
-            json.addProperty("records_compared", topic.compared());
-            json.addProperty("state", word(topic.state()));
-            json.addProperty("problem", topic.problem().orElse(""));
-            topics.add(json);
-        }
-        var groups = new JsonArray();
-        for (var group : outcome.groups()) {
-            var json = new JsonObject();
-            json.addProperty("group", group.name());
-            json.addProperty("partitions_moved", group.partitions());
-            json.addProperty("problem", group.problem().orElse(""));
-            groups.add(json);
-        }
-        var json = new JsonObject();
-        json.add("topics", topics);
-        json.add("groups", groups);
-        return json;
+    private void remark(String what, List<String> notes, Optional<String> problem) {
+        Stream.concat(notes.stream().map(note -> "note: " + note), problem.stream())
+                .forEach(text -> streams.err().println("weirlog: " + ErrorLines.oneLine(what + ": " + text)));
     }
 }

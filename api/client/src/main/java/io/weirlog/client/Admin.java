@@ -58,16 +58,31 @@ public final class Admin {
     /// @throws WeirlogException `TOPIC_EXISTS`, `INVALID_TOPIC`, `INVALID_CONFIG`, `INVALID_PARTITION_COUNT`,
     ///     `INVALID_REPLICATION_FACTOR`
     public TopicDescription createTopic(NewTopic topic) {
+        var answer = calls.call(
+                AdminServiceGrpc.getCreateTopicMethod(), creation(topic).build(), timeout);
+        metadata.doubt(topic.name());
+        metadata.saw(answer.getMetadataIndex());
+        return FromProto.description(answer.getTopic());
+    }
+
+    /// Validates a topic as [#createTopic] does, and creates nothing.
+    ///
+    /// @throws WeirlogException as [#createTopic]
+    public void validateTopic(NewTopic topic) {
+        calls.call(
+                AdminServiceGrpc.getCreateTopicMethod(),
+                creation(topic).setValidateOnly(true).build(),
+                timeout);
+    }
+
+    private static CreateTopicRequest.Builder creation(NewTopic topic) {
         var request = CreateTopicRequest.newBuilder()
                 .setName(topic.name())
                 .putAllConfigs(topic.configs())
                 .setRequestId(ToProto.newRequestId());
         topic.partitions().ifPresent(request::setPartitions);
         topic.replicationFactor().ifPresent(request::setReplicationFactor);
-        var answer = calls.call(AdminServiceGrpc.getCreateTopicMethod(), request.build(), timeout);
-        metadata.doubt(topic.name());
-        metadata.saw(answer.getMetadataIndex());
-        return FromProto.description(answer.getTopic());
+        return request;
     }
 
     /// All topics.

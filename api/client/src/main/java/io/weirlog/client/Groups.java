@@ -34,10 +34,22 @@ public final class Groups {
 
     private final UnaryCalls calls;
     private final Duration timeout;
+    private final boolean anyId;
 
     Groups(UnaryCalls calls) {
+        this(calls, false);
+    }
+
+    private Groups(UnaryCalls calls, boolean anyId) {
+        this.anyId = anyId;
         this.calls = calls;
         this.timeout = calls.connections().config().requestTimeout();
+    }
+
+    /// Returns a view whose [#commit] and [#committed] accept all of Kafka's group ids, such as the empty one.
+    /// It is meant for moving groups from Kafka. Brokers before 0.3.0 still refuse such ids.
+    public Groups withAnyId() {
+        return new Groups(calls, true);
     }
 
     /// All groups of the cluster, as far as their coordinators can be asked.
@@ -67,7 +79,10 @@ public final class Groups {
     ///
     /// @throws WeirlogException `UNKNOWN_GROUP`
     public Map<PartitionRef, GroupPosition> committed(String group) {
-        var request = FetchOffsetsRequest.newBuilder().setGroupId(group).build();
+        var request = FetchOffsetsRequest.newBuilder()
+                .setGroupId(group)
+                .setAnyGroupId(anyId)
+                .build();
         var offsets = new TreeMap<PartitionRef, GroupPosition>();
         for (var offset : calls.call(GroupsServiceGrpc.getFetchOffsetsMethod(), request, timeout)
                 .getOffsetsList()) {
@@ -86,7 +101,10 @@ public final class Groups {
         var refused = new TreeMap<PartitionRef, WeirlogException>();
         var all = List.copyOf(positions.entrySet());
         for (var from = 0; from < all.size(); from += COMMITS_PER_REQUEST) {
-            var request = CommitOffsetsRequest.newBuilder().setGroupId(group).setRequestId(ToProto.newRequestId());
+            var request = CommitOffsetsRequest.newBuilder()
+                    .setGroupId(group)
+                    .setAnyGroupId(anyId)
+                    .setRequestId(ToProto.newRequestId());
             for (var position : all.subList(from, Math.min(all.size(), from + COMMITS_PER_REQUEST))) {
                 request.addOffsets(OffsetCommit.newBuilder()
                         .setTopic(position.getKey().topic())

@@ -222,8 +222,9 @@ public final class PartitionImport implements AutoCloseable {
             throw WeirlogException.of(Problems.problem(
                     Status.Code.INVALID_ARGUMENT,
                     ErrorReason.ERROR_REASON_BATCH_TOO_LARGE,
-                    "the batch at offset " + offset + " has " + bytes + " bytes, and " + current.address()
-                            + " takes at most " + batchBytesMax + " in one request: raise max.request.bytes there",
+                    "the batch at offset " + offset + " of " + partition + " has " + bytes + " bytes, and "
+                            + current.address() + " takes at most " + batchBytesMax
+                            + " in one request: raise max.request.bytes there",
                     Map.of("size_bytes", Integer.toString(bytes), "max_bytes", Integer.toString(batchBytesMax))));
         }
         current.send(
@@ -249,7 +250,7 @@ public final class PartitionImport implements AutoCloseable {
         for (var first = underWay.peek(); first != null && first.answer.isPresent(); first = underWay.peek()) {
             var answer = first.answer.get();
             if (answer.hasFailure()) {
-                refused(answer);
+                refused(answer, RecordBatch.of(first.bytes).baseOffset());
                 return;
             }
             underWay.remove();
@@ -259,13 +260,15 @@ public final class PartitionImport implements AutoCloseable {
         }
     }
 
-    private void refused(AppendResult answer) throws InterruptedException {
+    private void refused(AppendResult answer, long offset) throws InterruptedException {
         var problem = answer.getFailure().getProblem();
         // What may be in the log can go again: if it is there, the broker says so.
         if (answer.getFailure().getOutcome() != AppendOutcome.APPEND_OUTCOME_UNKNOWN
                 && !isMissingPredecessor(problem)
                 && !RetryPolicy.DEFAULT.mayPass(problem)) {
-            throw WeirlogException.of(problem);
+            throw WeirlogException.of(problem.toBuilder()
+                    .setMessage("the batch at offset " + offset + " of " + partition + ": " + problem.getMessage())
+                    .build());
         }
         again(problem);
     }

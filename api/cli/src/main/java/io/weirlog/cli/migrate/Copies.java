@@ -7,16 +7,21 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.SourceTopic;
+import io.weirlog.v1.ErrorReason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// The copies in Weirlog. With `importing=true` they are closed to other writers.
 final class Copies {
     private static final String IMPORTING = "importing";
+    private static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
+    private static final long USUAL_REQUEST_BYTES_MAX = 8 << 20;
 
     private final Admin admin;
     private final ComparedMarks marks;
@@ -58,22 +63,13 @@ final class Copies {
     }
 
     /// Creates the copy if it is missing, and the partitions that the original has got since.
-    void prepare(TopicPlan plan) throws MoveFailed {
+    void prepare(TopicPlan plan, Consumer<String> notes) throws MoveFailed {
         var original = plan.topic();
         var partitions = partitions(original);
         switch (plan.copy()) {
-            case TopicPlan.Copy.Missing() -> {
-                var configs = new HashMap<>(original.configs());
-                configs.putAll(terms.configs());
-                configs.put(IMPORTING, "true");
-                var count = OptionalInt.of(original.partitions());
-                admin.createTopic(new NewTopic(original.name(), count, terms.replicationFactor(), configs));
-            }
+            case TopicPlan.Copy.Missing() -> admin.createTopic(copyOf(original, notes));
             case TopicPlan.Copy.Begun(var extents) -> {
-                if (partitions.stream().anyMatch(partition -> marks.isOfAnother(partition, original.id()))) {
-                    throw new MoveFailed("it was deleted and made again in Kafka since the copy was begun: delete the"
-                            + " copy, and begin anew");
-                }
+                requireSameOriginal(original);
                 if (extents.size() < original.partitions()) {
                     admin.createPartitions(original.name(), original.partitions());
                 }
@@ -82,6 +78,68 @@ final class Copies {
                 throw new IllegalStateException(original.name() + " is not to be copied");
         }
         marks.begin(partitions, original.id());
+    }
+
+    /// Fails where [#prepare] or the copy of a partition would fail at once. Changes nothing.
+    void validate(TopicPlan plan, Consumer<String> notes) throws MoveFailed {
+        if (plan.copy() instanceof TopicPlan.Copy.Missing) {
+            admin.validateTopic(copyOf(plan.topic(), notes));
+        } else {
+            requireSameOriginal(plan.topic());
+        }
+        for (var range : plan.ranges().entrySet()) {
+            PartitionCopy.requireNoShorter(
+                    new PartitionRef(plan.name(), range.getKey()), range.getValue(), plan.extent(range.getKey()));
+        }
+        if (plan.topic().batchBytesMax() > USUAL_REQUEST_BYTES_MAX) {
+            notes.accept("it may have batches above Weirlog's default max.request.bytes of 8MiB, which would stop the"
+                    + " copy: raise that key on the brokers first");
+        }
+    }
+
+    private void requireSameOriginal(SourceTopic original) throws MoveFailed {
+        if (partitions(original).stream().anyMatch(partition -> marks.isOfAnother(partition, original.id()))) {
+            throw new MoveFailed("it was deleted and made again in Kafka since the copy was begun: delete the"
+                    + " copy, and begin anew");
+        }
+    }
+
+    private NewTopic copyOf(SourceTopic original, Consumer<String> notes) {
+        var configs = new HashMap<>(original.configs());
+        var changes = new TreeMap<>(original.changes());
+        long wanted = original.inSyncReplicasMin();
+        long possible = wanted;
+        // Only the cluster knows its default replication factor.
+        while (possible > 1 && isTooMany(original.name(), possible)) {
+            possible--;
+        }
+        if (possible < wanted) {
+            configs.put(MIN_INSYNC_REPLICAS, Long.toString(possible));
+            changes.put(
+                    MIN_INSYNC_REPLICAS,
+                    MIN_INSYNC_REPLICAS + " becomes " + possible + ", the replication factor of the copy");
+        }
+        changes.keySet().removeAll(terms.configs().keySet());
+        changes.values().forEach(notes);
+        configs.putAll(terms.configs());
+        configs.put(IMPORTING, "true");
+        return new NewTopic(original.name(), OptionalInt.of(original.partitions()), terms.replicationFactor(), configs);
+    }
+
+    private boolean isTooMany(String topic, long inSyncMin) {
+        try {
+            admin.validateTopic(new NewTopic(
+                    topic,
+                    OptionalInt.of(1),
+                    terms.replicationFactor(),
+                    Map.of(MIN_INSYNC_REPLICAS, Long.toString(inSyncMin))));
+            return false;
+        } catch (WeirlogException e) {
+            if (e.reason() != ErrorReason.ERROR_REASON_INVALID_CONFIG) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     private static List<PartitionRef> partitions(SourceTopic topic) {

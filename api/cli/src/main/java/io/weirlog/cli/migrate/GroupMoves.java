@@ -6,6 +6,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.SourceGroup;
+import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,23 +14,81 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
 
 /// Copies the committed offsets of groups, so that they go on in Weirlog where they were in Kafka.
 final class GroupMoves {
-    private final WeirlogClient target;
+    private static final String SKIP = "; --skip-group leaves a group behind";
+
+    private final Groups groups;
+    private final Terms terms;
+    private final Map<String, SortedMap<Integer, SourceRange>> topics;
+    private final BiConsumer<String, String> notes;
     private final List<Outcome.Group> outcomes = new ArrayList<>();
     /// Why topics stay closed, by name.
     private final Map<String, String> unfinished = new HashMap<>();
     /// The offsets that this run has copied, by group.
     private final Map<String, Map<PartitionRef, GroupPosition>> copied = new HashMap<>();
 
-    GroupMoves(WeirlogClient target) {
-        this.target = target;
+    /// @param topics the ranges of the topics that are moved, by name
+    /// @param notes takes a topic and a sentence about it
+    GroupMoves(
+            WeirlogClient target,
+            Terms terms,
+            Map<String, SortedMap<Integer, SourceRange>> topics,
+            BiConsumer<String, String> notes) {
+        this.groups = target.groups().withAnyId();
+        this.terms = terms;
+        this.topics = topics;
+        this.notes = notes;
     }
 
-    /// Copies the offsets that a group has committed for these topics, if there are any.
-    void move(SourceGroup group, Set<String> topics) {
-        var positions = positions(group, topics);
+    /// Copies the offsets that a group has committed for the topics, if there are any and the terms say so.
+    void take(SourceGroup group) {
+        if (terms.skippedGroups().test(group.name())) {
+            skip(group);
+        } else if (terms.groups().test(group.name())) {
+            move(group);
+        } else {
+            leaveOut(group);
+        }
+    }
+
+    /// Reports the notes of [#take], and the problems that it would find once the group has stopped. Changes nothing.
+    void foresee(SourceGroup group) {
+        if (terms.skippedGroups().test(group.name())) {
+            skip(group);
+            return;
+        }
+        if (!terms.groups().test(group.name())) {
+            leaveOut(group);
+            return;
+        }
+        // The offsets of a group with members are newer than the ranges, and will change again.
+        var positions = GroupPositions.of(group, topics, group.active() ? (_, _) -> {} : notes);
+        if (group.active()) {
+            note(group, "group " + group.name() + " has members in Kafka: stop them before --finish");
+        }
+        try {
+            if (!positions.isEmpty()) {
+                committed(groups, group.name());
+            }
+        } catch (WeirlogException e) {
+            keepClosed(positions, "group " + group.name() + " reads it, and cannot be moved: " + e.getMessage() + SKIP);
+        }
+    }
+
+    private void skip(SourceGroup group) {
+        note(group, "group " + group.name() + " is left behind, as --skip-group says");
+    }
+
+    private void note(SourceGroup group, String note) {
+        group.offsets().keySet().stream().filter(topics::containsKey).forEach(topic -> notes.accept(topic, note));
+    }
+
+    private void move(SourceGroup group) {
+        var positions = GroupPositions.of(group, topics, notes);
         if (positions.isEmpty()) {
             return;
         }
@@ -38,14 +97,14 @@ final class GroupMoves {
                 : copy(group.name(), positions);
         outcomes.add(new Outcome.Group(group.name(), problem.isPresent() ? 0 : positions.size(), problem));
         if (problem.isPresent()) {
-            keepClosed(positions, "group " + group.name() + " reads it, and was not moved");
+            keepClosed(positions, "group " + group.name() + " reads it, and was not moved" + SKIP);
         }
     }
 
     private Optional<String> copy(String group, Map<PartitionRef, GroupPosition> positions) {
         Map<PartitionRef, GroupPosition> pending;
         try {
-            pending = MovedMarks.pending(target.groups(), group, positions);
+            pending = MovedMarks.pending(groups, group, positions);
         } catch (WeirlogException e) {
             return Optional.of(e.getMessage());
         }
@@ -70,35 +129,28 @@ final class GroupMoves {
 
     /// Keeps the topics of a group closed that is not to be moved now, unless an earlier run has moved it. Once a topic
     /// is open, its groups are not moved any more.
-    void leaveOut(SourceGroup group, Set<String> topics) {
-        var positions = positions(group, topics);
+    private void leaveOut(SourceGroup group) {
+        var positions = GroupPositions.of(group, topics, (_, _) -> {});
         if (!positions.isEmpty() && (group.active() || !isMoved(group.name(), positions))) {
             keepClosed(
                     positions,
-                    "group " + group.name() + " reads it, and --group leaves that out: finish again with this group, or"
-                            + " delete it in Kafka");
+                    "group " + group.name() + " reads it, and --group leaves that out: finish again with this group"
+                            + SKIP);
         }
-    }
-
-    private static Map<PartitionRef, GroupPosition> positions(SourceGroup group, Set<String> topics) {
-        var positions = new HashMap<PartitionRef, GroupPosition>();
-        group.offsets().forEach((topic, partitions) -> {
-            if (topics.contains(topic)) {
-                partitions.forEach((partition, position) -> positions.put(
-                        new PartitionRef(topic, partition), new GroupPosition(position.offset(), position.note())));
-            }
-        });
-        return positions;
     }
 
     /// Whether the group was moved, or is at least as far in Weirlog. It is behind if it has gone on in Kafka since.
     private boolean isMoved(String group, Map<PartitionRef, GroupPosition> positions) {
-        var moved = committed(target.groups(), group);
-        return MovedMarks.pending(target.groups(), group, positions).entrySet().stream()
-                .allMatch(position -> Optional.ofNullable(moved.get(position.getKey()))
-                        .filter(there ->
-                                there.nextOffset() >= position.getValue().nextOffset())
-                        .isPresent());
+        try {
+            var moved = committed(groups, group);
+            return MovedMarks.pending(groups, group, positions).entrySet().stream()
+                    .allMatch(position -> Optional.ofNullable(moved.get(position.getKey()))
+                            .filter(there ->
+                                    there.nextOffset() >= position.getValue().nextOffset())
+                            .isPresent());
+        } catch (WeirlogException refusedOrUnreachable) {
+            return false; // Only its own topics stay closed. Moving the group reports the reason.
+        }
     }
 
     /// What a group has committed in Weirlog; nothing if it is not there.
@@ -122,7 +174,7 @@ final class GroupMoves {
             return Optional.empty();
         }
         try {
-            return target.groups().commit(group, positions).entrySet().stream()
+            return groups.commit(group, positions).entrySet().stream()
                     .findFirst()
                     .map(refused -> refused.getKey() + ": " + refused.getValue().getMessage());
         } catch (WeirlogException e) {

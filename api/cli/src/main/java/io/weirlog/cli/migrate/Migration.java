@@ -5,9 +5,14 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.KafkaSource;
 import io.weirlog.kafka.migrate.SourceException;
+import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.kafka.migrate.SourceTopic;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -61,6 +66,41 @@ public final class Migration {
                 .sum();
     }
 
+    /// Returns what runs up to the last one would do. Changes nothing.
+    public List<Forecast> forecast(List<TopicPlan> plan) {
+        var topics = plan.stream().map(TopicMove::new).toList();
+        var ranges = new HashMap<String, SortedMap<Integer, SourceRange>>();
+        topics.forEach(topic -> topic.then(() -> {
+            ranges.put(topic.plan().name(), topic.plan().ranges());
+            copies.validate(topic.plan(), topic::note);
+        }));
+        var groups = groupMoves(topics, ranges);
+        try {
+            source.groups().forEach(groups::foresee);
+            topics.forEach(topic -> topic.then(() -> requireGroups(topic, groups)));
+        } catch (SourceException e) {
+            topics.forEach(topic -> topic.note("--finish would fail now: " + e.getMessage()));
+        }
+        return topics.stream().map(TopicMove::forecast).toList();
+    }
+
+    private GroupMoves groupMoves(List<TopicMove> topics, Map<String, SortedMap<Integer, SourceRange>> ranges) {
+        var byName =
+                topics.stream().collect(Collectors.toMap(topic -> topic.plan().name(), topic -> topic));
+        return new GroupMoves(
+                target,
+                terms,
+                ranges,
+                (topic, note) -> Objects.requireNonNull(byName.get(topic)).note(note));
+    }
+
+    private static void requireGroups(TopicMove topic, GroupMoves groups) throws MoveFailed {
+        var unfinished = groups.unfinished(topic.plan().name());
+        if (unfinished.isPresent()) {
+            throw new MoveFailed("it stays closed: " + unfinished.get());
+        }
+    }
+
     /// Moves the topics. One that fails does not affect the others.
     public Outcome run(List<TopicPlan> plan, Watcher watcher) throws InterruptedException {
         var topics = plan.stream().map(TopicMove::new).toList();
@@ -68,7 +108,7 @@ public final class Migration {
                 PARTITIONS_AT_ONCE, Thread.ofVirtual().factory())) {
             for (var topic : topics) {
                 topic.then(() -> {
-                    copies.prepare(topic.plan());
+                    copies.prepare(topic.plan(), topic::note);
                     topic.plan()
                             .ranges()
                             .keySet()
@@ -101,27 +141,15 @@ public final class Migration {
 
     /// The last steps: from here on the topics are Weirlog's.
     private List<Outcome.Group> finish(List<TopicMove> topics) {
-        topics.forEach(topic -> topic.then(() -> requireQuiet(topic)));
-        var whole = topics.stream()
-                .filter(TopicMove::goesOn)
-                .map(topic -> topic.plan().name())
-                .collect(Collectors.toSet());
+        var whole = new HashMap<String, SortedMap<Integer, SourceRange>>();
+        topics.forEach(topic -> topic.then(() -> whole.put(topic.plan().name(), quietRanges(topic))));
         if (whole.isEmpty()) {
             return List.of();
         }
-        var groups = new GroupMoves(target);
-        for (var group : source.groups()) {
-            if (terms.groups().test(group.name())) {
-                groups.move(group, whole);
-            } else {
-                groups.leaveOut(group, whole);
-            }
-        }
+        var groups = groupMoves(topics, whole);
+        source.groups().forEach(groups::take);
         topics.forEach(topic -> topic.then(() -> {
-            var unfinished = groups.unfinished(topic.plan().name());
-            if (unfinished.isPresent()) {
-                throw new MoveFailed("it stays closed: " + unfinished.get());
-            }
+            requireGroups(topic, groups);
             copies.open(topic.plan().name());
             topic.opened();
         }));
@@ -133,9 +161,10 @@ public final class Migration {
         return groups.outcomes();
     }
 
-    /// The last run must have copied everything.
-    private void requireQuiet(TopicMove topic) throws MoveFailed {
-        for (var now : source.ranges(topic.plan().topic()).entrySet()) {
+    /// Returns the final ranges of a topic. The last run must have copied everything.
+    private SortedMap<Integer, SourceRange> quietRanges(TopicMove topic) throws MoveFailed {
+        var ranges = source.ranges(topic.plan().topic());
+        for (var now : ranges.entrySet()) {
             var range = now.getValue();
             if (range.stableEnd() < range.end()) {
                 throw new MoveFailed("partition " + now.getKey() + " has an open transaction in Kafka at offset "
@@ -145,5 +174,6 @@ public final class Migration {
                 throw new MoveFailed("somebody still writes to it in Kafka: stop its producers, and finish again");
             }
         }
+        return ranges;
     }
 }

@@ -24,8 +24,15 @@ public record Outcome(List<Topic> topics, List<Group> groups) {
 
     /// @param copied offsets that were copied by this run
     /// @param compared records that were compared by this run
+    /// @param notes what this run has made different from Kafka
     public record Topic(
-            String name, int partitions, long copied, long compared, State state, Optional<String> problem) {}
+            String name,
+            int partitions,
+            long copied,
+            long compared,
+            State state,
+            Optional<String> problem,
+            List<String> notes) {}
 
     /// @param partitions of which offsets were taken over
     public record Group(String name, int partitions, Optional<String> problem) {}

@@ -38,10 +38,7 @@ final class PartitionCopy {
     /// @param before what Weirlog has
     /// @return what Weirlog has then
     TopicPlan.Extent run(SourceRange range, TopicPlan.Extent before) throws MoveFailed, InterruptedException {
-        if (range.end() < before.end()) {
-            throw new MoveFailed(partition + " ends at " + range.end() + " in Kafka, and its copy at " + before.end()
-                    + ": was it deleted and made again? Then delete the copy, and begin anew");
-        }
+        requireNoShorter(partition, range, before);
         var extent = before;
         try (var copy = target.importTo(partition, before.end());
                 var batches = source.batches(topic.name(), partition.partition())) {
@@ -72,6 +69,13 @@ final class PartitionCopy {
             }
             copy.flush();
             return extent.endingAt(copy.position());
+        }
+    }
+
+    static void requireNoShorter(PartitionRef partition, SourceRange range, TopicPlan.Extent copy) throws MoveFailed {
+        if (range.end() < copy.end()) {
+            throw new MoveFailed(partition + " ends at " + range.end() + " in Kafka, and its copy at " + copy.end()
+                    + ": was it deleted and made again? Then delete the copy, and begin anew");
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 ///
 /// @param topics by name
 /// @param groups by name
+/// @param skippedGroups by name: they are not moved, and keep no topic closed
 /// @param replicationFactor of new topics; empty: the cluster's default
 /// @param configs for new topics, beside those that they had
 /// @param compares whether copies are read back and compared with the originals
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
 public record Terms(
         Predicate<String> topics,
         Predicate<String> groups,
+        Predicate<String> skippedGroups,
         OptionalInt replicationFactor,
         Map<String, String> configs,
         boolean compares,

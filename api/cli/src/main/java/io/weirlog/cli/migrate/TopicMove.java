@@ -13,6 +13,7 @@ final class TopicMove {
     private final TopicPlan plan;
     private final List<Future<Moved>> underWay = new ArrayList<>();
     private final List<Moved> done = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
     private boolean open;
     private Optional<String> problem = Optional.empty();
 
@@ -34,7 +35,8 @@ final class TopicMove {
             case TopicPlan.Copy.Missing _, TopicPlan.Copy.Begun _ -> {}
             case TopicPlan.Copy.Open(var moved) when moved -> open = true;
             case TopicPlan.Copy.Open _ ->
-                problem = Optional.of("Weirlog has a topic of that name, which is no copy: it is left alone");
+                problem = Optional.of(
+                        "Weirlog has a topic of that name, which is no copy: it is left alone. Delete it there, or leave it out with --topic");
             case TopicPlan.Copy.Unknown(var why) -> problem = Optional.of(why);
         }
     }
@@ -94,6 +96,14 @@ final class TopicMove {
                 .orElse(0);
     }
 
+    void note(String note) {
+        notes.add(note);
+    }
+
+    Forecast forecast() {
+        return new Forecast(plan, notes, problem);
+    }
+
     void opened() {
         open = true;
     }
@@ -105,6 +115,7 @@ final class TopicMove {
                 done.stream().mapToLong(Moved::copied).sum(),
                 done.stream().mapToLong(Moved::compared).sum(),
                 open ? Outcome.State.OPEN : problem.isPresent() ? Outcome.State.FAILED : Outcome.State.COPIED,
-                problem);
+                problem,
+                notes);
     }
 }

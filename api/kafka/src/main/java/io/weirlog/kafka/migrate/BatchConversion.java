@@ -2,12 +2,15 @@ package io.weirlog.kafka.migrate;
 
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Converts Kafka's batches to Weirlog's. The records stay packed as they are, unless some have to be left out or
 /// the batch is of a format that Weirlog does not keep.
@@ -54,15 +57,29 @@ final class BatchConversion {
                 isByAppend ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
                 base,
                 isByAppend ? source.maxTimestamp() : BatchFormat.NO_TIMESTAMP)) {
+            // Kafka's builder refuses times before 1970. So it gets the times relative to the first record's, which is
+            // how the format stores them, and the header gets the true ones afterwards.
+            long firstMillis = 0;
+            long maxMillis = BatchFormat.NO_TIMESTAMP;
             for (var record : source) {
                 if (record.offset() >= base) {
-                    builder.appendWithOffset(record.offset(), record);
+                    firstMillis = builder.numRecords() == 0 ? record.timestamp() : firstMillis;
+                    maxMillis = Math.max(maxMillis, record.timestamp());
+                    builder.appendUncheckedWithOffset(
+                            record.offset(),
+                            new SimpleRecord(
+                                    record.timestamp() - firstMillis, record.key(), record.value(), record.headers()));
                 }
             }
             if (builder.numRecords() == 0) {
                 return Optional.empty();
             }
-            return Optional.of(builder.build().buffer().slice());
+            var batch = builder.build().buffer().slice();
+            batch.putLong(BatchFormat.BASE_TIMESTAMP_AT, firstMillis).putLong(BatchFormat.MAX_TIMESTAMP_AT, maxMillis);
+            RecordBatch.stampCrc(batch, 0);
+            return Optional.of(batch);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a batch in memory cannot be written", e);
         }
     }
 

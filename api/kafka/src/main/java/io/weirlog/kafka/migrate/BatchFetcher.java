@@ -1,17 +1,10 @@
 package io.weirlog.kafka.migrate;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.ApiVersions;
-import org.apache.kafka.clients.ClientUtils;
-import org.apache.kafka.clients.DefaultHostResolver;
-import org.apache.kafka.clients.ManualMetadataUpdater;
-import org.apache.kafka.clients.NetworkClient;
-import org.apache.kafka.clients.NetworkClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -20,12 +13,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.utils.LogContext;
-import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /// Fetches the batches of one partition as they lie in its log. Kafka's consumer would unpack them. For one
@@ -41,10 +31,7 @@ final class BatchFetcher implements AutoCloseable {
 
     private final TopicPartition partition;
     private final Leaders leaders;
-    private final ManualMetadataUpdater nodes = new ManualMetadataUpdater();
-    private final Metrics metrics = new Metrics();
-    private final NetworkClient network;
-    private final int timeoutMillis;
+    private final BrokerRequests requests;
     private final CountDownLatch closed = new CountDownLatch(1);
     private @Nullable Node leader;
 
@@ -57,22 +44,7 @@ final class BatchFetcher implements AutoCloseable {
     BatchFetcher(TopicPartition partition, AdminClientConfig config, Leaders leaders) {
         this.partition = partition;
         this.leaders = leaders;
-        this.timeoutMillis = config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
-        this.network = ClientUtils.createNetworkClient(
-                config,
-                config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
-                metrics,
-                "migrate",
-                new LogContext("[" + partition + "] "),
-                new ApiVersions(),
-                Time.SYSTEM,
-                1,
-                timeoutMillis,
-                null,
-                nodes,
-                new DefaultHostResolver(),
-                null,
-                null);
+        this.requests = new BrokerRequests(config, partition.toString());
     }
 
     /// Reads batches from an offset on, up to the last stable offset; none if the offset is the end. Repeats requests
@@ -105,21 +77,12 @@ final class BatchFetcher implements AutoCloseable {
 
     private PartitionData ask(long offset) throws IOException {
         var node = leader();
-        if (!NetworkClientUtils.awaitReady(network, node, Time.SYSTEM, timeoutMillis)) {
-            throw new IOException("no connection to " + node + " within " + timeoutMillis + " ms");
-        }
         var wanted = new FetchRequest.PartitionData(
                 Uuid.ZERO_UUID, offset, FetchRequest.INVALID_LOG_START_OFFSET, BYTES_MAX, Optional.empty());
         var request = FetchRequest.Builder.forConsumer(VERSION_MAX, WAIT_MILLIS, 1, Map.of(partition, wanted))
                 .isolationLevel(IsolationLevel.READ_COMMITTED)
                 .setMaxBytes(BYTES_MAX);
-        var response = NetworkClientUtils.sendAndReceive(
-                network,
-                network.newClientRequest(node.idString(), request, System.currentTimeMillis(), true),
-                Time.SYSTEM);
-        if (!(response.responseBody() instanceof FetchResponse answer)) {
-            throw new IOException(node + " does not answer a Fetch request");
-        }
+        var answer = requests.send(node, request, FetchResponse.class);
         if (answer.error() != Errors.NONE) {
             throw answer.error().exception();
         }
@@ -133,7 +96,6 @@ final class BatchFetcher implements AutoCloseable {
         var known = leader;
         if (known == null) {
             known = leaders.of(partition).orElseThrow(() -> new IOException("the partition has no leader"));
-            nodes.setNodes(List.of(known));
             leader = known;
         }
         return known;
@@ -142,7 +104,6 @@ final class BatchFetcher implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
-        network.close();
-        metrics.close();
+        requests.close();
     }
 }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -57,8 +58,16 @@ public final class KafkaSource implements AutoCloseable {
     public static KafkaSource open(Map<String, String> properties) {
         var all = new HashMap<String, Object>();
         all.put(AdminClientConfig.CLIENT_ID_CONFIG, "weirlog-migrate");
-        all.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, REACH_MILLIS_MAX);
-        all.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, REACH_MILLIS_MAX);
+        // Kafka's clients compare the two, so a default for one could contradict the user's value for the other.
+        var timeouts =
+                List.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
+        if (timeouts.stream().noneMatch(properties::containsKey)) {
+            timeouts.forEach(key -> all.put(key, REACH_MILLIS_MAX));
+        } else if (!properties.containsKey(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG)) {
+            all.put(
+                    AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
+                    properties.getOrDefault(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, REACH_MILLIS_MAX));
+        }
         all.putAll(properties);
         try {
             return new KafkaSource(all, Admin.create(all));
@@ -94,7 +103,8 @@ public final class KafkaSource implements AutoCloseable {
                         topic.topicId().toString(),
                         topic.partitions().size(),
                         ours.carried(),
-                        ours.leftOut()));
+                        ours.leftOut(),
+                        ours.changes()));
             }
         }
         return topics;
@@ -148,7 +158,7 @@ public final class KafkaSource implements AutoCloseable {
                 "the offsets of its groups cannot be read",
                 admin.listConsumerGroupOffsets(specs).all());
         var committed = new TreeMap<String, Map<String, Map<Integer, SourceGroup.Position>>>();
-        offsets.forEach((name, positions) -> committed.put(name, positions(positions)));
+        offsets.forEach((name, positions) -> committed.put(name, positions(name, positions)));
         committed.values().removeIf(Map::isEmpty);
         listed.keySet().retainAll(committed.keySet());
         var active = active(listed.values());
@@ -183,17 +193,19 @@ public final class KafkaSource implements AutoCloseable {
         return active;
     }
 
-    private static Map<String, Map<Integer, SourceGroup.Position>> positions(
-            Map<TopicPartition, OffsetAndMetadata> committed) {
-        var positions = new TreeMap<String, Map<Integer, SourceGroup.Position>>();
-        committed.forEach((partition, offset) -> {
-            // A partition without a committed offset comes with null.
-            if (offset != null) {
-                positions
-                        .computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
-                        .put(partition.partition(), new SourceGroup.Position(offset.offset(), offset.metadata()));
+    private Map<String, Map<Integer, SourceGroup.Position>> positions(
+            String group, Map<TopicPartition, OffsetAndMetadata> committed) {
+        if (committed.values().stream().anyMatch(Objects::isNull)) {
+            var brokers =
+                    get("its brokers cannot be listed", admin.describeCluster().nodes());
+            try (var requests = new BrokerRequests(new AdminClientConfig(properties), group)) {
+                return NegativeCommits.read(requests, brokers.iterator().next(), group);
             }
-        });
+        }
+        var positions = new TreeMap<String, Map<Integer, SourceGroup.Position>>();
+        committed.forEach((partition, offset) -> positions
+                .computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
+                .put(partition.partition(), new SourceGroup.Position(offset.offset(), offset.metadata())));
         return positions;
     }
 

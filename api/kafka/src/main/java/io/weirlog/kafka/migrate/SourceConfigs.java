@@ -1,18 +1,28 @@
 package io.weirlog.kafka.migrate;
 
 import io.weirlog.kafka.KafkaTopicConfigs;
+import io.weirlog.metadata.core.ConfigType;
+import io.weirlog.metadata.core.TopicConfigs;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 
 /// Puts a topic's configs into Weirlog's words. What counts is the value in effect: one that a topic has from its
 /// brokers' configuration must not change with the cluster. Built-in defaults are carried too, for a node may have
 /// others for new topics.
-record SourceConfigs(Map<String, String> carried, List<String> leftOut) {
+///
+/// @param changes a sentence for each value that was replaced by the nearest one that Weirlog has, by name
+record SourceConfigs(Map<String, String> carried, List<String> leftOut, Map<String, String> changes) {
+    private static final Pattern WHOLE = Pattern.compile("-?\\d+");
+
     static SourceConfigs of(Config config) {
         var carried = new TreeMap<String, String>();
         var leftOut = new ArrayList<String>();
@@ -27,6 +37,42 @@ record SourceConfigs(Map<String, String> carried, List<String> leftOut) {
                 leftOut.add(entry.name() + "=" + value);
             }
         }
-        return new SourceConfigs(carried, leftOut);
+        var changes = new TreeMap<String, String>();
+        carried.replaceAll((name, value) -> {
+            var nearest = KafkaTopicConfigs.find(name)
+                    .map(key -> nearest(key.type(), value))
+                    .orElse(value);
+            if (!nearest.equals(value)) {
+                changes.put(name, name + "=" + value + " becomes " + nearest + ", the nearest value that Weirlog has");
+            }
+            return nearest;
+        });
+        if ("".equals(carried.get(TopicConfigs.CLEANUP_POLICY))) {
+            carried.putAll(Map.of(
+                    TopicConfigs.CLEANUP_POLICY,
+                    "delete",
+                    TopicConfigs.RETENTION_MS,
+                    "-1",
+                    TopicConfigs.RETENTION_BYTES,
+                    "-1"));
+            changes.put(
+                    TopicConfigs.CLEANUP_POLICY,
+                    "the empty cleanup.policy becomes delete with retention.ms=-1 and retention.bytes=-1");
+        }
+        return new SourceConfigs(carried, leftOut, changes);
+    }
+
+    /// Text that is no number stays as it is, and the broker refuses it by name.
+    private static String nearest(ConfigType type, String value) {
+        if (type instanceof ConfigType.Whole(var min, var max)
+                && WHOLE.matcher(value).matches()) {
+            return new BigInteger(value)
+                    .max(BigInteger.valueOf(min))
+                    .min(BigInteger.valueOf(max))
+                    .toString();
+        }
+        return type instanceof ConfigType.SomeOf
+                ? Arrays.stream(value.split(",")).map(String::strip).distinct().collect(Collectors.joining(","))
+                : value;
     }
 }

@@ -13,6 +13,7 @@ public record SourceGroup(String name, boolean active, Map<String, Map<Integer, 
 
     /// Where the group goes on in a partition.
     ///
+    /// @param offset as it was committed: Kafka also stores negative ones, and those beyond the partition's end
     /// @param note what was committed with the offset; empty for nothing
     public record Position(long offset, String note) {}
 }

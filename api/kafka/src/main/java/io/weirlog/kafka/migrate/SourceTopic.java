@@ -9,10 +9,26 @@ import java.util.Map;
 /// @param id tells it from another one of that name; the same for all topics of a Kafka that has no ids
 /// @param configs all that Weirlog has, with the values in effect
 /// @param leftOut configs of the topic that Weirlog does not have, as `name=value`
-public record SourceTopic(String name, String id, int partitions, Map<String, String> configs, List<String> leftOut) {
+/// @param changes a sentence for each config whose value in `configs` is not that in Kafka, by name
+public record SourceTopic(
+        String name,
+        String id,
+        int partitions,
+        Map<String, String> configs,
+        List<String> leftOut,
+        Map<String, String> changes) {
     public SourceTopic {
         configs = Map.copyOf(configs);
         leftOut = List.copyOf(leftOut);
+        changes = Map.copyOf(changes);
+    }
+
+    public long inSyncReplicasMin() {
+        return TopicConfigs.effective(configs).longValue(TopicConfigs.MIN_INSYNC_REPLICAS);
+    }
+
+    public long batchBytesMax() {
+        return TopicConfigs.effective(configs).longValue(TopicConfigs.MAX_MESSAGE_BYTES);
     }
 
     /// Whether records go once a later one has their key.

@@ -9,6 +9,7 @@ import io.weirlog.log.BatchVerdict;
 import io.weirlog.log.LogConfig;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.record.RecordReader;
 import java.nio.ByteBuffer;
@@ -194,6 +195,21 @@ class CommittedBatchesTest {
             var made = CommittedBatches.of(0, source.batches(), List.of()).getFirst();
             assertEquals(type.id, RecordBatch.of(made).compressionId());
             assertEquals(source.sizeInBytes(), made.remaining());
+        }
+    }
+
+    /// A batch is encoded anew if the partition begins inside it.
+    @Test
+    void timesBefore1970Stay() throws Exception {
+        var builder = new RecordBatchBuilder(io.weirlog.record.Compression.NONE, 256);
+        var times = List.of(NOW, -86_400_000L, -62_135_596_800_000L, NOW);
+        times.forEach(time -> builder.append(time, null, new byte[1], List.of()));
+        var source = MemoryRecords.readableRecords(builder.build());
+        for (var from = 0; from < times.size(); from++) {
+            var made = CommittedBatches.of(from, source.batches(), List.of());
+            assertEquals(
+                    times.subList(from, times.size()),
+                    records(made).stream().map(Record::timestampMillis).toList());
         }
     }
 

@@ -26,4 +26,34 @@ class SourceConfigsTest {
         assertEquals(Map.of("retention.ms", "604800000", "max.message.bytes", "2000000"), configs.carried());
         assertEquals(List.of("local.retention.ms=1000"), configs.leftOut());
     }
+
+    @Test
+    void valuesThatWeirlogDoesNotHaveBecomeTheNearestOnes() {
+        var configs = SourceConfigs.of(new Config(List.of(
+                entry("max.message.bytes", "104857600", ConfigSource.STATIC_BROKER_CONFIG),
+                entry("segment.bytes", "14", ConfigSource.DYNAMIC_TOPIC_CONFIG),
+                entry("retention.bytes", "-2", ConfigSource.DYNAMIC_TOPIC_CONFIG),
+                entry("cleanup.policy", "compact,delete,compact", ConfigSource.DYNAMIC_TOPIC_CONFIG))));
+        assertEquals(
+                Map.of(
+                        "max.message.bytes",
+                        "67108864",
+                        "segment.bytes",
+                        "4096",
+                        "retention.bytes",
+                        "-1",
+                        "cleanup.policy",
+                        "compact,delete"),
+                configs.carried());
+        assertEquals(configs.carried().keySet(), configs.changes().keySet());
+    }
+
+    @Test
+    void anEmptyPolicyDeletesNothing() {
+        var configs = SourceConfigs.of(new Config(List.of(
+                entry("cleanup.policy", "", ConfigSource.DYNAMIC_TOPIC_CONFIG),
+                entry("retention.ms", "1000", ConfigSource.DEFAULT_CONFIG))));
+        assertEquals(
+                Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"), configs.carried());
+    }
 }

@@ -111,14 +111,18 @@ final class GroupRpcs {
             CoordinatorCall.Reader<M, GroupRequest> reader,
             CoordinatorCall.Writer<M, A, GroupReply> writer) {
         return new CoordinatorCall<>(
-                rpc, group, routing, (message, image) -> fromClient(reader.read(message, image)), writer);
+                rpc, group, routing, (message, image) -> fromClient(message, reader.read(message, image)), writer);
     }
 
     /// Calls keep their [Origin] on the way to the coordinator, also from one broker to another.
-    private static CoordinatorCall.Read<GroupRequest> fromClient(CoordinatorCall.Read<GroupRequest> read) {
+    private static CoordinatorCall.Read<GroupRequest> fromClient(
+            Object message, CoordinatorCall.Read<GroupRequest> read) {
+        var user = Origin.current().client().principalName();
+        var anyId = (message instanceof CommitOffsetsRequest commit && commit.getAnyGroupId())
+                || (message instanceof FetchOffsetsRequest fetch && fetch.getAnyGroupId());
         return read instanceof CoordinatorCall.Read.Request<GroupRequest>(var request)
-                ? new CoordinatorCall.Read.Request<>(new GroupRequest.From(
-                        Caller.grpc(Origin.current().client().principalName()), request))
+                ? new CoordinatorCall.Read.Request<>(
+                        new GroupRequest.From(anyId ? new Caller(user, true, false) : Caller.grpc(user), request))
                 : read;
     }
 }
