@@ -254,6 +254,15 @@ groups:
           explain: 'weirlog explain broker {{ $labels.node }}'
           runbook: docs/metrics.md#weirlogcompactionfails
 
+      - alert: WeirlogScrubOverdue
+        expr: weirlog_scrub_age_seconds > 14 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'node {{ $labels.node }} has not scrubbed {{ $labels.directory }} for {{ $value | humanizeDuration }}'
+          explain: 'weirlog explain broker {{ $labels.node }}'
+          runbook: docs/metrics.md#weirlogscruboverdue
+
   - name: weirlog-groups
     rules:
       - alert: WeirlogGroupLag

@@ -624,6 +624,27 @@ zabbix_export:
               priority: WARNING
               description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogcompactionfails'
               tags: [{tag: alert, value: WeirlogCompactionFails}]
+        - uuid: 5b0e7c1d92a44f6b8c3d1e7a64f09b21
+          name: 'Time since the least recent pass of the scrubber'
+          key: weirlog.scrub.age
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          units: s
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_scrub_age_seconds', function, 'max']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+          tags: [{tag: component, value: disks}]
+          triggers:
+            - uuid: c84f20a6d1734e59a7b2f63e0d18c547
+              name: 'Weirlog: the node has not scrubbed a data directory for 14 days'
+              expression: 'min(/Weirlog by HTTP/weirlog.scrub.age,15m)>1209600'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogscruboverdue'
+              tags: [{tag: alert, value: WeirlogScrubOverdue}]
       discovery_rules:
         - uuid: 47c2c7cbcacc42aba2c55aac6afc934e
           name: 'Data directories'

@@ -418,6 +418,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogCompactionFails",alertstate="firing"})'
         eval_time: 17m
         exp_samples: [{labels: '{}', value: 1}]
+  # The scrubber's last pass becomes older than 14 days.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_scrub_age_seconds{directory="/data",instance="i1",node="1"}', values: '1209570+60x30'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogScrubOverdue",alertstate="firing"})'
+        eval_time: 15m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogScrubOverdue",alertstate="firing"})'
+        eval_time: 17m
+        exp_samples: [{labels: '{}', value: 1}]
   # A group's only reader is stuck.
   - interval: 1m
     input_series:

@@ -63,6 +63,10 @@ final class LogState {
         checkOpen();
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     void checkOpen() {
         if (closed) {
             throw new LogClosedException(identity);

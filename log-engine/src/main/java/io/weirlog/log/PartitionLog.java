@@ -347,6 +347,11 @@ public final class PartitionLog implements AutoCloseable {
         return compaction;
     }
 
+    /// Begins to validate the segments that have offsets from `from` up to `to`.
+    public LogScrub scrub(Offset from, Offset to) {
+        return new LogScrub(context, state, from, to);
+    }
+
     /// Reads whole batches, starting with the one that holds `from`: at most `maxBytes`, but at least one batch;
     /// from one segment, so more may follow at once at [LogSlice#nextOffset].
     ///

@@ -163,6 +163,11 @@ final class Segment implements MappedIndexes.Owner {
         return true;
     }
 
+    /// Whether the files may have changed or lost their names, although a view has the segment.
+    boolean isLeaving() {
+        return leaving || references.get() == 0;
+    }
+
     /// Whether anybody but the log is counted in.
     boolean isRead() {
         return references.get() > 1;
@@ -301,6 +306,11 @@ final class Segment implements MappedIndexes.Owner {
         transactions = TransactionIndex.of(context, baseOffset, entries);
     }
 
+    /// The transaction index, without opening it. One that has entries is open from the start.
+    Optional<TransactionIndex> transactionsIfOpen() {
+        return Optional.ofNullable(transactions);
+    }
+
     /// Whether the transaction index waits for a rebuild.
     boolean hasDamagedTransactionIndex() {
         var open = transactions;
@@ -340,6 +350,13 @@ final class Segment implements MappedIndexes.Owner {
     /// Locked, so that one of the threads that find the damage makes the new ones for all.
     void rejectIndexes(SegmentIndexes seen) throws IOException {
         reject(seen, "an index entry does not fit the log", null);
+    }
+
+    /// The same of index files that do not fit batches which have just proved sound.
+    void rejectIndexFiles() throws IOException {
+        batchesDamaged = false;
+        reject(indexes(), "the index files do not fit the log", null);
+        latestTimestampMillis = null; // It may have come from a shortened time index.
     }
 
     /// The same of indexes with a page that cannot be read or written.

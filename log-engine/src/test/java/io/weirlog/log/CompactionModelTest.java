@@ -54,6 +54,7 @@ class CompactionModelTest {
                 for (var step = 0; step < STEPS; step++) {
                     run.step();
                 }
+                TestLogs.assertScrubFindsNothing(run.log);
                 run.log.close();
                 cleanings += run.cleanings;
             } catch (Exception | AssertionError e) {

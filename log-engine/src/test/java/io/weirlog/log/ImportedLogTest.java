@@ -102,6 +102,7 @@ class ImportedLogTest {
     }
 
     private static void assertFoundByTime(PartitionLog log) throws Exception {
+        TestLogs.assertScrubFindsNothing(log);
         for (var record : TestLogs.readAll(log)) {
             var first = TestLogs.readAll(log).stream()
                     .filter(other -> other.timestampMillis() >= record.timestampMillis())

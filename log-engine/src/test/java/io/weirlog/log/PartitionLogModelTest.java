@@ -109,6 +109,7 @@ class PartitionLogModelTest {
                 assertEquals(end(), log.logEndOffset().value());
                 assertEquals(start, log.logStartOffset().value());
             }
+            TestLogs.assertScrubFindsNothing(log);
             reopen(true);
             assertEquals(allRecords(), TestLogs.readAll(log));
             log.close();

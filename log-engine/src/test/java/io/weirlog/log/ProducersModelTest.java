@@ -121,6 +121,7 @@ class ProducersModelTest {
             batches.forEach(batch -> table.take(batch).ifPresent(expected::add));
             assertEquals(end(), checked.logEndOffset().value());
             assertEquals(table.entries(), checked.producers());
+            TestLogs.assertScrubFindsNothing(checked);
             var start = checked.logStartOffset().value();
             var stable = Math.max(start, table.firstOpenTransaction().orElse(end()));
             assertEquals(new Offset(stable), checked.lastStableOffset(checked.logEndOffset()), "P3");

@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.LeaderEpoch;
@@ -23,6 +24,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +123,15 @@ final class TestLogs {
         Files.createDirectories(to);
         for (var name : names(from)) {
             Files.copy(from.resolve(name), to.resolve(name));
+        }
+    }
+
+    /// A scrub must find nothing in a log that no disk has damaged.
+    static void assertScrubFindsNothing(PartitionLog log) throws IOException {
+        var scrub = log.scrub(Offset.ZERO, log.logEndOffset());
+        var buffer = ByteBuffer.allocate(4096);
+        while (!scrub.isDone()) {
+            assertEquals(Optional.empty(), scrub.step(buffer).finding());
         }
     }
 

@@ -152,6 +152,11 @@ final class DataDirectories {
                 .toList();
     }
 
+    /// The folder with a partition's directory, by that directory's name.
+    synchronized Optional<Path> folderOf(String name) {
+        return Optional.ofNullable(places.get(name)).map(Place::folder);
+    }
+
     private long partitionsIn(Path folder) {
         return places.values().stream()
                 .filter(place -> place.folder().equals(folder))

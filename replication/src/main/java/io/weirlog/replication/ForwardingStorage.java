@@ -4,6 +4,7 @@ import io.weirlog.log.storage.MappedIndexes;
 import io.weirlog.log.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,11 @@ abstract class ForwardingStorage implements Storage {
     @Override
     public ReadableFile openForRead(Path file) throws IOException {
         return storage.openForRead(file);
+    }
+
+    @Override
+    public void readUncached(Path file, long position, ByteBuffer target) throws IOException {
+        storage.readUncached(file, position, target);
     }
 
     @Override

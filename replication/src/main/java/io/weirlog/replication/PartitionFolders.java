@@ -28,8 +28,12 @@ record PartitionFolders(List<String> inUse, List<String> deleted, List<String> f
     /// What an operator has to look at, and what other programs were deleting.
     private static final Pattern OUT_OF_USE = Pattern.compile(".*\\.stray[0-9]*|.*-delete");
 
-    private static final Set<String> OWN =
-            Set.of(PROBE, HighWatermarkCheckpoint.FILE, HighWatermarkCheckpoint.FILE + ".tmp");
+    private static final Set<String> OWN = Set.of(
+            PROBE,
+            HighWatermarkCheckpoint.FILE,
+            HighWatermarkCheckpoint.FILE + ".tmp",
+            ScrubCheckpoint.FILE,
+            ScrubCheckpoint.FILE + ".tmp");
 
     static PartitionFolders look(Storage storage, Path folder) throws IOException {
         var inUse = new ArrayList<String>();

@@ -70,6 +70,7 @@ public final class Partitions implements AutoCloseable {
     private final ProducerLookups producerLookups = new ProducerLookups();
     private final Execution execution;
     private final PeriodicTasks periodic;
+    private final Scrubber scrubber;
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     /// By the thread that assigns.
@@ -155,6 +156,7 @@ public final class Partitions implements AutoCloseable {
                 janitor,
                 ticks,
                 new PeriodicTasks.Parts(hosted, directories, failures, services, followers, generations));
+        this.scrubber = new Scrubber(storage, hosted, directories, clock, execution, this::damaged);
         periodic.start(config, execution, this::reportRecovery);
         logs.finishDeletions();
     }
@@ -175,6 +177,7 @@ public final class Partitions implements AutoCloseable {
     /// The partitions that this broker had are open: what is opened from now on is its daily work.
     public void recovered() {
         logs.progress().end();
+        scrubber.partitionsOpened();
         var state = recovery();
         LOG.info(
                 "{} partitions are open after {} ms",
@@ -242,6 +245,10 @@ public final class Partitions implements AutoCloseable {
     /// Completes with the cause if a shard has died or no data directory is left: the node should then stop.
     public CompletableFuture<Throwable> failure() {
         return failure.copy();
+    }
+
+    public Scrubber scrubber() {
+        return scrubber;
     }
 
     /// What compaction has done, and how things stand.
@@ -511,6 +518,7 @@ public final class Partitions implements AutoCloseable {
         }
         hosted.startClosing();
         periodic.stop();
+        scrubber.close();
         awaitQuiet();
         followers.close();
         services.links().close();

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +33,7 @@ class NodeAlertsTest implements Watched {
     private static final int TRIES = 20;
     private static final long YOUNG_BYTES = 16 << 20;
     private static final int COMPACTED_RECORDS = 40;
+    private static final int SCRUBBED_RECORDS = 30;
     private static final int FILES_MAX = 300;
 
     @TempDir
@@ -41,7 +43,12 @@ class NodeAlertsTest implements Watched {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new WatchedCluster(folder, 1, "metrics.group.lag.interval=1s", "log.cleaner.backoff.ms=100");
+        cluster = new WatchedCluster(
+                folder,
+                1,
+                "metrics.group.lag.interval=1s",
+                "log.cleaner.backoff.ms=100",
+                "scrub.bytes.per.second=64KiB");
     }
 
     @AfterEach
@@ -143,6 +150,24 @@ class NodeAlertsTest implements Watched {
         try (var client = cluster.client()) {
             client.admin().alterTopic("compacted", Map.of("min.compaction.lag.ms", "0"), Set.of());
         }
+    }
+
+    /// The pass has been running since 1970, and the rest of it takes minutes.
+    @Fires("WeirlogScrubOverdue")
+    void theScrubberIsTooSlow() throws Exception {
+        cluster.create(new NewTopic("large", 1, 1, Map.of()));
+        var random = new Random(1);
+        try (var client = cluster.client();
+                var producer = client.producer()) {
+            for (var count = 0; count < SCRUBBED_RECORDS; count++) {
+                var value = new byte[500_000];
+                random.nextBytes(value);
+                producer.send(ProducerRecord.of("large", value)).get(30, TimeUnit.SECONDS);
+            }
+        }
+        cluster.stop(NODE);
+        Files.writeString(partition("large").resolveSibling("scrub-checkpoint"), "version=0\nbegan=1\nposition=a 0\n");
+        cluster.start(NODE, List.of());
     }
 
     @Fires("WeirlogGroupLag")

@@ -46,6 +46,13 @@ public final class FileStorage implements Storage {
     }
 
     @Override
+    public void readUncached(Path file, long position, ByteBuffer target) throws IOException {
+        if (!DirectReads.read(file, position, target)) {
+            Storage.super.readUncached(file, position, target);
+        }
+    }
+
+    @Override
     public WritableFile openForWrite(Path file) throws IOException {
         return new ChannelWriter(file, open(file, READ, WRITE, CREATE));
     }

@@ -25,6 +25,21 @@ public interface Storage {
     /// @throws java.nio.file.NoSuchFileException if there is no such file
     ReadableFile openForRead(Path file) throws IOException;
 
+    /// Reads from the device, neither using nor filling the page cache, where the file system can do that. It needs
+    /// `position` and the target's address and length to be multiples of its block size; otherwise the cache is
+    /// used. The target stays partly empty if the file ends.
+    ///
+    /// @throws java.nio.file.NoSuchFileException if there is no such file
+    default void readUncached(Path file, long position, ByteBuffer target) throws IOException {
+        try (var in = openForRead(file)) {
+            var bytes = Math.clamp(in.sizeBytes() - position, 0, target.remaining());
+            if (bytes > 0) {
+                in.read(position, target.slice(target.position(), bytes));
+                target.position(target.position() + bytes);
+            }
+        }
+    }
+
     /// Opens the file for writing and makes it if it is not there.
     WritableFile openForWrite(Path file) throws IOException;
 

@@ -423,6 +423,16 @@ public final class ConfigKeys {
             ConfigTypes.integer(1, Integer.MAX_VALUE),
             "15000",
             "How long a compacting thread waits after it found nothing to do.");
+    public static final ConfigKey<OptionalLong> SCRUB_BYTES_PER_SECOND = key(
+            "scrub.bytes.per.second",
+            ConfigTypes.bytesOrOff(64 * 1024, 1024 * GIB),
+            "4MiB",
+            "How fast the scrubber reads each data directory to find damaged segments and indexes.");
+    public static final ConfigKey<Duration> SCRUB_INTERVAL = key(
+            "scrub.interval",
+            ConfigTypes.duration(Duration.ofMillis(100), Duration.ofDays(7)),
+            "1h",
+            "The least time between the starts of two passes of the scrubber over a data directory.");
     public static final ConfigKey<OptionalLong> REASSIGNMENT_BYTES_PER_SECOND = key(
             "reassignment.bytes.per.second",
             ConfigTypes.bytesOrUnlimited(1024, 1024 * GIB),
@@ -538,6 +548,8 @@ public final class ConfigKeys {
             LOG_CLEANER_DEDUPE_BUFFER_SIZE,
             LOG_CLEANER_IO_MAX_BYTES_PER_SECOND,
             LOG_CLEANER_BACKOFF_MS,
+            SCRUB_BYTES_PER_SECOND,
+            SCRUB_INTERVAL,
             REASSIGNMENT_BYTES_PER_SECOND,
             METRICS_PER_PARTITION,
             METRICS_GROUP_LAG,

@@ -74,6 +74,14 @@ final class ConfigTypes {
                         : OptionalLong.of(inRange(Units.parseBytes(text), min, max)));
     }
 
+    static ConfigType<OptionalLong> bytesOrOff(long min, long max) {
+        return new ConfigType<>(
+                sizeRange(min, max) + ", or 'off'",
+                text -> text.equals("off")
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(inRange(Units.parseBytes(text), min, max)));
+    }
+
     static ConfigType<Duration> duration(Duration min, Duration max) {
         return new ConfigType<>(
                 "a duration from " + Units.showDuration(min) + " to " + Units.showDuration(max)

@@ -5,6 +5,7 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.replication.ScrubConfig;
 import io.weirlog.replication.SyncConfig;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsVersion;
@@ -375,6 +376,7 @@ public record NodeConfig(
             Duration watermarkCheckpointInterval,
             Duration replicaLagMax,
             CleanerConfig cleaner,
+            ScrubConfig scrub,
             OptionalLong reassignmentBytesPerSecond,
             long diskReserveBytes,
             boolean metricsPerPartition,
@@ -393,6 +395,7 @@ public record NodeConfig(
                     watermarkCheckpointInterval,
                     replicaLagMax,
                     cleaner,
+                    scrub,
                     reassignmentBytesPerSecond,
                     diskReserveBytes,
                     metricsPerPartition,

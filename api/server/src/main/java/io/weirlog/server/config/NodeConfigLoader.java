@@ -5,6 +5,7 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.Spelling;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.replication.ScrubConfig;
 import io.weirlog.replication.SyncConfig;
 import io.weirlog.server.config.ConfigResult.Setting;
 import io.weirlog.server.config.ConfigType.Parsed;
@@ -357,6 +358,8 @@ public final class NodeConfigLoader {
                 Duration.ofMillis(value(settings, ConfigKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS)),
                 Duration.ofMillis(value(settings, ConfigKeys.REPLICA_LAG_TIME_MAX_MS)),
                 cleaner(settings),
+                new ScrubConfig(
+                        value(settings, ConfigKeys.SCRUB_BYTES_PER_SECOND), value(settings, ConfigKeys.SCRUB_INTERVAL)),
                 value(settings, ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND),
                 value(settings, ConfigKeys.DISK_RESERVE),
                 value(settings, ConfigKeys.METRICS_PER_PARTITION),

@@ -8,6 +8,7 @@ import io.weirlog.log.CleanerStats;
 import io.weirlog.replication.PartitionView;
 import io.weirlog.replication.Partitions;
 import io.weirlog.replication.RecoveryState;
+import io.weirlog.replication.ScrubStats;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -71,6 +72,32 @@ final class BrokerMeters implements AutoCloseable {
                 .tag("directory", folder.toString())
                 .register(registry));
         disk("total", "How large the data directory's file system is", folder, FileStore::getTotalSpace);
+        scrubber(folder);
+    }
+
+    private void scrubber(Path folder) {
+        scrubbed("read.bytes", "Bytes that the scrubber has read", folder, ScrubStats::readBytes);
+        scrubbed("damaged.segments", "Segments in which it found damaged batches", folder, ScrubStats::damagedSegments);
+        scrubbed("damaged.indexes", "Segments in which it found a damaged index", folder, ScrubStats::damagedIndexes);
+        if (partitions.scrubber().isRecurring()) {
+            meters.add(Gauge.builder(
+                            "weirlog.scrub.age.seconds",
+                            partitions,
+                            held -> held.scrubber().stats(folder).ageMillis() / 1e3)
+                    .description("The time since the scrubber last read the whole data directory")
+                    .tag("directory", folder.toString())
+                    .register(registry));
+        }
+    }
+
+    private void scrubbed(String name, String description, Path folder, ToLongFunction<ScrubStats> value) {
+        meters.add(FunctionCounter.builder(
+                        "weirlog.scrub." + name,
+                        partitions,
+                        held -> value.applyAsLong(held.scrubber().stats(folder)))
+                .description(description)
+                .tag("directory", folder.toString())
+                .register(registry));
     }
 
     @FunctionalInterface

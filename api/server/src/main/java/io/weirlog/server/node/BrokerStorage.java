@@ -91,6 +91,7 @@ final class BrokerStorage implements AutoCloseable {
                     new NodeClock(ReplicationClock.SYSTEM, config.dataDir()),
                     transport,
                     isrController));
+            partitions.scrubber().start(logs.scrub());
         } catch (IOException e) {
             parts.close();
             throw new NodeStartException("cannot use the data directories: " + e.getMessage(), e);

@@ -1,0 +1,73 @@
+package io.weirlog.log.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads with `O_DIRECT`. Linux first writes dirty pages of the range, so such a read sees everything that was written.
+final class DirectReads {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectReads.class);
+    private static final Optional<OpenOption> DIRECT = findOption();
+    private static final AtomicBoolean FALLBACK_LOGGED = new AtomicBoolean();
+
+    private DirectReads() {}
+
+    /// By reflection, because the compiler warns of the module `jdk.unsupported`.
+    private static Optional<OpenOption> findOption() {
+        try {
+            var options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return Optional.of((OpenOption) options.getField("DIRECT").get(null));
+        } catch (ReflectiveOperationException e) {
+            LOG.warn("this Java runtime cannot read past the page cache", e);
+            return Optional.empty();
+        }
+    }
+
+    /// See [Storage#readUncached].
+    ///
+    /// @return false if the file cannot be read in this way; the target is unchanged then
+    static boolean read(Path file, long position, ByteBuffer target) throws IOException {
+        if (DIRECT.isEmpty()) {
+            return false;
+        }
+        FileChannel opened;
+        try {
+            opened = FileChannel.open(file, StandardOpenOption.READ, DIRECT.get());
+        } catch (NoSuchFileException e) {
+            throw e;
+        } catch (IOException | UnsupportedOperationException e) {
+            return fallBack(file, e); // If the cause is not the option, an ordinary read meets it too.
+        }
+        try (var channel = opened) {
+            // One call: it returns fewer bytes only at the file's end, or before a block that cannot be read.
+            channel.read(target, position);
+            return true;
+        } catch (IOException e) {
+            if (isRefusal(e)) {
+                return fallBack(file, e);
+            }
+            throw e;
+        }
+    }
+
+    /// Java and the system both refuse a read that is not aligned, and neither has an exception of its own for it.
+    private static boolean isRefusal(IOException failure) {
+        var message = String.valueOf(failure.getMessage());
+        return message.contains("block size") || message.contains("Invalid argument");
+    }
+
+    private static boolean fallBack(Path file, Exception reason) {
+        if (FALLBACK_LOGGED.compareAndSet(false, true)) {
+            LOG.info("{} is read through the page cache: {}", file, reason.getMessage());
+        }
+        return false;
+    }
+}
