@@ -148,6 +148,9 @@ final class LogProducers {
             while (headers.next() && headers.header().baseOffset() < end) {
                 var header = headers.header();
                 if (header.baseOffset() >= from && header.hasProducer()) {
+                    if (table.opensTransaction(header)) {
+                        headers.validateCrc(); // No marker would end the transaction of a wrong producer id.
+                    }
                     table.take(header.isControl() ? headers.readBatch() : header)
                             .ifPresent(aborted::add);
                     table.forgetSurplus();

@@ -131,6 +131,14 @@ public final class ProducerTable {
         return Optional.empty();
     }
 
+    /// Whether [#take] would begin a transaction with this batch.
+    boolean opensTransaction(RecordBatch batch) {
+        var producer = producers.get(batch.producerId());
+        return batch.isTransactional()
+                && !batch.isControl()
+                && (producer == null || producer.transactionStart().isEmpty());
+    }
+
     /// Whether a batch ends a transaction so that [#take] gives an aborted one.
     boolean aborts(RecordBatch batch) {
         var producer = batch.isControl() ? producers.get(batch.producerId()) : null;

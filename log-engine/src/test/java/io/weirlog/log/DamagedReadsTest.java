@@ -48,6 +48,29 @@ class DamagedReadsTest {
         return log;
     }
 
+    /// No marker would ever end the other producer's transaction, and readers of committed records would stop there.
+    @Test
+    void aWrongProducerIdOpensNoTransactionInAReplay() throws IOException {
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            log.beginEpoch(TestLogs.EPOCH);
+            var batch = new RecordBatchBuilder(Compression.NONE, BATCH_BYTES);
+            batch.producer(7, (short) 0, 0);
+            batch.transactional();
+            batch.append(TestLogs.NOW, null, new byte[1], List.of());
+            log.append(List.of(batch.build()), TestLogs.EPOCH, TestLogs.NOW);
+            var marker = new TransactionMarker(7, (short) 1, TransactionMarker.Outcome.COMMIT, 1);
+            assertEquals(Optional.empty(), Markers.append(log, marker, TestLogs.EPOCH, TestLogs.NOW));
+            var last = new RecordBatchBuilder(Compression.NONE, BATCH_BYTES);
+            last.producer(9, (short) 0, 0);
+            last.append(TestLogs.NOW, null, new byte[1], List.of());
+            log.append(List.of(last.build()), TestLogs.EPOCH, TestLogs.NOW);
+            disk.flipBit(SEGMENT, 8L * (BatchFormat.PRODUCER_ID_AT + Long.BYTES - 1));
+            var failure =
+                    assertThrows(IOException.class, () -> log.truncateTo(new Offset(2)), () -> "" + log.producers());
+            assertTrue(DamagedLogException.isCauseOf(failure), failure::toString);
+        }
+    }
+
     private interface Lookup {
         /// Empty if the reader's own check of the CRC reveals the damage.
         Optional<String> answer(int offset) throws IOException;
