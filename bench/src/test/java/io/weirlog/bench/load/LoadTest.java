@@ -63,6 +63,12 @@ class LoadTest {
 
     @Test
     @Tag("long")
+    void aSmallRunOfTheScrubberEndsWell() {
+        assertEquals(0, new CommandLine(new ScrubCost()).execute("--rounds=2", "--warm-up-seconds=1"));
+    }
+
+    @Test
+    @Tag("long")
     void aSmallRunOfQuotasEndsWell() {
         var exitCode = new CommandLine(new GreedyNeighbour())
                 .setCaseInsensitiveEnumValuesAllowed(true)
