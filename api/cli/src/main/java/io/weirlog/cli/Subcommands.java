@@ -60,6 +60,7 @@ final class Subcommands {
                 .addSubcommand(new TopicAlterCommand(streams))
                 .addSubcommand(new TopicElectLeadersCommand(streams))
                 .addSubcommand(new TopicReassignCommand(streams))
+                .addSubcommand(new TopicScrubCommand(streams))
                 .addSubcommand(new TopicDeleteRecordsCommand(streams))
                 .addSubcommand(new TopicDeleteCommand(streams));
     }

@@ -89,6 +89,27 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aScrubNamesTheDamagedSegment() throws IOException {
+        done("topic create scrubbed -p 2");
+        try (var client = WeirlogClient.connect(node.clientAddress());
+                var producer = client.producer()) {
+            producer.send(ProducerRecord.of("scrubbed", "pay 100").toPartition(1))
+                    .join();
+        }
+        var segment = folder.resolve("data/partitions/scrubbed-1/00000000000000000000.log");
+        var bytes = Files.readAllBytes(segment);
+        assertEquals("read " + bytes.length + " B on 1 broker: no damage", done("topic scrub scrubbed"));
+        bytes[bytes.length - 2] ^= 1;
+        Files.write(segment, bytes);
+        assertEquals("read 0 B on 1 broker: no damage", done("topic scrub scrubbed --partition 0"));
+        var damaged = run("topic scrub scrubbed");
+        assertEquals(1, damaged.code());
+        assertTrue(damaged.out().contains("scrubbed-1, offsets 0 to 0: " + segment + " is damaged"), damaged.out());
+        done("topic delete scrubbed");
+        assertTrue(run("topic scrub scrubbed").err().contains("there is no topic 'scrubbed'"));
+    }
+
+    @Test
     void recordsAreDeleted() {
         done("topic create trimmed -p 2");
         try (var client = WeirlogClient.connect(node.clientAddress());

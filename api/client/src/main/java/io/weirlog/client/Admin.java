@@ -53,6 +53,11 @@ public final class Admin {
         return new Explain(calls, timeout);
     }
 
+    /// Prepares a scrub of these partitions, or of all if none is named. [TopicScrub#poll] starts it.
+    public TopicScrub scrub(String topic, Collection<Integer> partitions) {
+        return new TopicScrub(calls, timeout, topic, partitions);
+    }
+
     /// Creates a topic.
     ///
     /// @throws WeirlogException `TOPIC_EXISTS`, `INVALID_TOPIC`, `INVALID_CONFIG`, `INVALID_PARTITION_COUNT`,

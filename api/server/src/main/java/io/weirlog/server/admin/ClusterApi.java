@@ -44,6 +44,8 @@ import io.weirlog.v1.ListDirectoriesRequest;
 import io.weirlog.v1.ListDirectoriesResponse;
 import io.weirlog.v1.NamedPartition;
 import io.weirlog.v1.PartitionLeader;
+import io.weirlog.v1.ScrubTopicRequest;
+import io.weirlog.v1.ScrubTopicResponse;
 import io.weirlog.v1.TopicLeaders;
 import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UnregisterBrokerResponse;
@@ -72,6 +74,7 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
     private final Snapshots snapshots;
     private final List<String> notices;
     private final Observations observations;
+    private final TopicScrubs scrubs;
 
     /// @param notices what is good to know of this node
     /// @param executor may be blocked
@@ -89,6 +92,7 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
         this.snapshots = snapshots;
         this.notices = List.copyOf(notices);
         this.observations = new Observations(topics, observations);
+        this.scrubs = new TopicScrubs(topics, observations);
     }
 
     @Override
@@ -187,6 +191,11 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
     @Override
     public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> response) {
         observations.listClients(request, response);
+    }
+
+    @Override
+    public void scrubTopic(ScrubTopicRequest request, StreamObserver<ScrubTopicResponse> response) {
+        scrubs.scrub(request, response);
     }
 
     @Override

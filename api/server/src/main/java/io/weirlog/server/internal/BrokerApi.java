@@ -11,6 +11,8 @@ import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.LogRef;
 import io.weirlog.internal.v1.ObserveBrokerRequest;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
+import io.weirlog.internal.v1.ScrubReplicasRequest;
+import io.weirlog.internal.v1.ScrubReplicasResponse;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.server.Broker;
 import io.weirlog.server.request.ServerProblems;
@@ -76,6 +78,25 @@ public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
             return;
         }
         response.onNext(observations.of(request.getObserved()));
+        response.onCompleted();
+    }
+
+    @Override
+    public void scrubReplicas(ScrubReplicasRequest request, StreamObserver<ScrubReplicasResponse> response) {
+        var problem = identity.check(request.getCaller());
+        if (problem.isPresent()
+                || request.getScrubId().size() != ID_BYTES
+                || request.getTopicId().size() != ID_BYTES
+                || request.getPartitionsList().stream().anyMatch(partition -> partition < 0)) {
+            response.onError(Problems.toStatus(problem.orElseGet(
+                    () -> ServerProblems.invalidRequest("ids have 16 bytes, and partitions count from 0"))));
+            return;
+        }
+        var scrub = observations.scrub(
+                TopicId.fromBytes(request.getScrubId().toByteArray()).value(),
+                TopicId.fromBytes(request.getTopicId().toByteArray()),
+                request.getPartitionsList());
+        response.onNext(ScrubReplicasResponse.newBuilder().setScrub(scrub).build());
         response.onCompleted();
     }
 

@@ -1,12 +1,18 @@
 package io.weirlog.server.internal;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ObserveBrokerRequest;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
 import io.weirlog.internal.v1.Observed;
+import io.weirlog.internal.v1.ScrubReplicasRequest;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.v1.BrokerScrub;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -48,8 +54,26 @@ public final class BrokerObservations {
                         .build()));
     }
 
-    /// The same of all brokers, for people who look at them: however many there are, the brokers are asked once in a
-    /// second.
+    /// Starts a scrub at each broker that does not know its id yet, and collects the progress.
+    ///
+    /// @param replicas the topic's partitions that each broker is to read
+    public CompletableFuture<Inquiry.Answers<BrokerScrub>> scrub(
+            MetadataImage image, UUID id, TopicId topic, Map<BrokerId, List<Integer>> replicas) {
+        return inquiry.ask(
+                image,
+                replicas::containsKey,
+                () -> own.scrub(id, topic, replicas.getOrDefault(identity.nodeId(), List.of())),
+                (service, broker) -> service.scrubReplicas(ScrubReplicasRequest.newBuilder()
+                                .setCaller(identity.callerTo(broker))
+                                .setScrubId(ByteString.copyFrom(new TopicId(id).toBytes()))
+                                .setTopicId(ByteString.copyFrom(topic.toBytes()))
+                                .addAllPartitions(replicas.getOrDefault(broker, List.of()))
+                                .build())
+                        .getScrub());
+    }
+
+    /// As [#ask] of all brokers, for people who look at them: however many there are, the brokers are asked once in
+    /// a second.
     public CompletableFuture<Inquiry.Answers<ObserveBrokerResponse>> askAll(MetadataImage image, Observed observed) {
         var asked = latest.compute(
                 observed,

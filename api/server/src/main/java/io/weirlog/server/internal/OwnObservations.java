@@ -6,15 +6,19 @@ import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
 import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.TopicObservation;
+import io.weirlog.log.ScrubFinding;
 import io.weirlog.replication.Partitions;
 import io.weirlog.server.DiskReserve;
 import io.weirlog.server.TopicRates;
 import io.weirlog.server.request.ConnectedClients;
+import io.weirlog.v1.BrokerScrub;
 import io.weirlog.v1.ConnectedClient;
 import io.weirlog.v1.DataDirectory;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -48,6 +52,24 @@ public final class OwnObservations {
         return response.build();
     }
 
+    /// See [io.weirlog.replication.Scrubber#request].
+    BrokerScrub scrub(UUID id, TopicId topic, List<Integer> numbers) {
+        var progress = partitions.scrubber().request(id, topic, numbers);
+        var scrub = BrokerScrub.newBuilder()
+                .setReplicasLeft(progress.replicasLeft())
+                .setReadBytes(progress.readBytes())
+                .setDamageTotal(progress.findingCount())
+                .addAllUnreadPartitions(progress.unread());
+        progress.findings()
+                .forEach(finding -> scrub.addDamageBuilder()
+                        .setPartition(finding.partition())
+                        .setBaseOffset(finding.found().offsets().from().value())
+                        .setNextOffset(finding.found().offsets().to().value())
+                        .setIndexOnly(finding.found().kind() == ScrubFinding.Kind.INDEX)
+                        .setMessage(finding.found().problem()));
+        return scrub.build();
+    }
+
     private void directories(ObserveBrokerResponse.Builder response) {
         var rooms = reserve.rooms().stream().collect(Collectors.toMap(DiskReserve.Room::folder, Function.identity()));
         partitions.dataDirectories().forEach((folder, failure) -> {
@@ -56,6 +78,11 @@ public final class OwnObservations {
                     .setTotalBytes(folder.toFile().getTotalSpace())
                     .setFailure(failure.orElse(""));
             room(rooms, folder, directory);
+            partitions
+                    .scrubber()
+                    .stats(folder)
+                    .completedMillis()
+                    .ifPresent(millis -> directory.setScrubTime(Timestamps.fromMillis(millis)));
             response.addDirectories(directory);
         });
     }

@@ -96,6 +96,7 @@ final class RpcRights {
                 cluster(ClusterServiceGrpc.getCheckStopMethod(), Rpc.Kind.READING, DESCRIBE),
                 cluster(ClusterServiceGrpc.getListDirectoriesMethod(), Rpc.Kind.READING, DESCRIBE),
                 cluster(ClusterServiceGrpc.getListClientsMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getScrubTopicMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getDrainBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getUnregisterBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getUpgradeClusterMethod(), Rpc.Kind.CHANGING, ALTER));

@@ -1,7 +1,7 @@
 // How the cluster is doing, and what it consists of.
 import {Component, button, div, h, h1, h2, header, p, section, span, strong} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';
-import {bytes, bytesRate, count, duration, number, plural} from '../js/format.js';
+import {ago, bytes, bytesRate, count, duration, number, plural} from '../js/format.js';
 import {Live} from '../js/live.js';
 import {table} from '../js/table.js';
 import {tell, why} from '../js/findings.js';
@@ -120,6 +120,8 @@ const disks = ({directories = [], silent_brokers = []}) => div(
       {title: 'Used', cell: used, wide: true},
       {title: 'Left', cell: disk => disk.failure ? '–' : bytes(disk.usable_bytes), number: true},
       {title: 'Full in', cell: untilFull},
+      {title: 'Scrubbed', cell: disk => disk.scrub_time ? ago(disk.scrub_time) : span({class: 'faint'}, 'not yet'),
+        wide: true},
     ],
   }),
   silent_brokers.length > 0 && p({class: 'faint'}, `No answer from broker ${silent_brokers.join(', ')}.`));
