@@ -78,6 +78,11 @@ final class LogSyncer {
         }
     }
 
+    /// By the owner.
+    boolean isMarkedClean() {
+        return cleanMarkerPresent;
+    }
+
     /// Whether the log has ended properly already, and was not written since. By the owner.
     boolean endsCleanly() {
         return endsCleanly;

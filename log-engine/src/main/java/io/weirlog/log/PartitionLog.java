@@ -169,6 +169,11 @@ public final class PartitionLog implements AutoCloseable {
         appender.appendAsFollower(batches);
     }
 
+    /// Whether the marker of a clean shutdown is still there. The next write removes it, which takes a sync (L4).
+    public boolean isMarkedClean() {
+        return syncer.isMarkedClean();
+    }
+
     /// Closes the active segment and starts the next, unless it is empty.
     public void roll() throws IOException {
         appender.roll();

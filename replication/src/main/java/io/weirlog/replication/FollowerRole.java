@@ -1,5 +1,10 @@
 package io.weirlog.replication;
 
+import io.weirlog.record.RecordBatch;
+import io.weirlog.common.LeaderEpoch;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
@@ -39,6 +44,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     private final FollowerPartition follower;
     private final boolean hasRoom;
     private final NewestMoved moved = new NewestMoved();
+    private final FollowerInbox inbox = new FollowerInbox(this::step);
 
     /// @param assignment with a leader
     /// @param lastSession that no attempt of this replica to follow has the number of
@@ -100,12 +106,12 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void connected() {
-        host.whileIn(this, () -> step(new FollowerEvent.Connected()), () -> {});
+        deliver(FollowerEvent.Connected::new, FollowerInbox.NOTHING);
     }
 
     @Override
     public void disconnected() {
-        host.whileIn(this, () -> step(new FollowerEvent.Disconnected()), () -> {});
+        deliver(FollowerEvent.Disconnected::new, FollowerInbox.NOTHING);
     }
 
     @Override
@@ -113,20 +119,30 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
         // A `Moved` holds no memory of the network, so it may outlive `done`.
         moved.add(message.message())
                 .ifPresentOrElse(
-                        waiting -> host.whileIn(this, () -> step(new FollowerEvent.Received(waiting.take())), done),
+                        waiting -> deliver(() -> new FollowerEvent.Received(waiting.take()), done),
                         done);
+    }
+
+    private void deliver(Supplier<FollowerEvent> event, Runnable release) {
+        var unclaimed = new AtomicReference<>(release);
+        host.whileIn(
+                this,
+                () -> inbox.add(event, unclaimed.getAndSet(FollowerInbox.NOTHING)),
+                () -> unclaimed.get().run());
     }
 
     // On the owner's thread.
 
     @Override
     public void synced() {
-        step(new FollowerEvent.Synced());
+        inbox.add(FollowerEvent.Synced::new, FollowerInbox.NOTHING);
     }
 
     @Override
     public void tick(long nowMillis) {
-        step(new FollowerEvent.Tick(nowMillis));
+        if (!inbox.isPaused()) {
+            step(new FollowerEvent.Tick(nowMillis));
+        }
     }
 
     @Override
@@ -146,6 +162,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
         // set.
         link.say(assignment.id(), new FollowerMessage.Close(follower.session()));
         link.detach(assignment.id(), this);
+        inbox.clear();
     }
 
     @Override
@@ -177,9 +194,11 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
             }
             case FollowerEffect.CutLog(var end) -> {
                 LOG.info("{}: cuts its log from {} to {}", host.name(), log.logEndOffset(), end);
-                log.truncateTo(end);
-                noteCut();
-                step(new FollowerEvent.LogCut());
+                runOnDisk("truncate its log", () -> {
+                    log.truncateTo(end);
+                    noteCut();
+                    return () -> step(new FollowerEvent.LogCut());
+                });
             }
             case FollowerEffect.StartLogAt(var start) -> {
                 LOG.info(
@@ -188,9 +207,11 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
                         log.logStartOffset(),
                         log.logEndOffset(),
                         start);
-                log.truncateFullyAndStartAt(start);
-                noteCut();
-                step(new FollowerEvent.LogCut());
+                runOnDisk("begin its log anew", () -> {
+                    log.truncateFullyAndStartAt(start);
+                    noteCut();
+                    return () -> step(new FollowerEvent.LogCut());
+                });
             }
             case FollowerEffect.ReportLeaderLacks(var from) ->
                 LOG.error(
@@ -207,10 +228,12 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
                 }
             }
             case FollowerEffect.Append(var batches) -> {
-                if (services.room().mayFollow(log.directory())) {
-                    append(batches);
-                } else {
+                if (!services.room().mayFollow(log.directory())) {
                     host.outOfRoom(DISK_NEARLY_FULL);
+                } else if (log.isMarkedClean() || beginsEpoch(batches)) {
+                    runOnDisk("append its leader's batches", () -> append(batches));
+                } else {
+                    append(batches).run();
                 }
             }
             case FollowerEffect.SyncLog() -> host.requestSync();
@@ -227,7 +250,37 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
         services.watermarks().cut(assignment.id(), log);
     }
 
-    private void append(java.nio.ByteBuffer batches) throws IOException {
+    /// The machine has no further effect after one that ends up here.
+    private void runOnDisk(String what, LogWork.Step step) {
+        LogWork.Step resuming = () -> {
+            var next = step.run();
+            return () -> {
+                next.run();
+                inbox.resume();
+            };
+        };
+        host.runOnDisk(this, what, resuming, inbox.pause());
+    }
+
+    /// The machine has validated the lengths, and that no batch is of an epoch after the leader's.
+    private boolean beginsEpoch(ByteBuffer batches) {
+        int latest = log.latestEpoch().map(LeaderEpoch::value).orElse(-1);
+        if (latest == assignment.leaderEpoch().value()) {
+            return false;
+        }
+        var position = batches.position();
+        while (position < batches.limit()) {
+            var batch = RecordBatch.at(batches, position);
+            if (batch.leaderEpoch() != latest) {
+                return true;
+            }
+            position += batch.sizeBytes();
+        }
+        return false;
+    }
+
+    /// Returns what the owner does next.
+    private Runnable append(ByteBuffer batches) throws IOException {
         try {
             log.appendAsFollower(batches);
         } catch (MalformedBatchException e) {
@@ -236,10 +289,11 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
                     host.name(),
                     assignment.leader(),
                     e.getMessage());
-            step(new FollowerEvent.BatchesRejected());
-            return;
+            return () -> step(new FollowerEvent.BatchesRejected());
         }
-        step(new FollowerEvent.Appended());
-        host.flushIfDue();
+        return () -> {
+            step(new FollowerEvent.Appended());
+            host.flushIfDue();
+        };
     }
 }

@@ -104,7 +104,9 @@ final class LogDisposal {
     private void deleteLog(PartitionHost host, PartitionLog log) {
         cleaner.remove(log);
         try {
-            log.delete();
+            synchronized (log) {
+                log.delete();
+            }
             directories.left(log.directory());
             watermarks.forget(host.assignment().id(), log);
         } catch (IOException e) {
@@ -121,7 +123,10 @@ final class LogDisposal {
 
     void close(PartitionLog log) {
         try {
-            log.close();
+            // A change off the owner's thread may still run: see [PartitionLogs#runFor].
+            synchronized (log) {
+                log.close();
+            }
             if (closing && log.isPoisoned()) {
                 unclean = true; // By a sync that was under way when its owner had ended.
             }

@@ -45,7 +45,7 @@ final class LogUpkeep {
     /// @param trustedMillis see [ReplicationClock#retentionMillis]
     void applyRetention(long trustedMillis) {
         var current = log.current();
-        if (current.isEmpty() || roles.isPromoting()) {
+        if (current.isEmpty() || roles.isLogBusy()) {
             return;
         }
         var openLog = current.get();
@@ -92,8 +92,8 @@ final class LogUpkeep {
 
     /// Does what compaction wants done to the log.
     void run(OwnerThread.Step step) throws IOException {
-        if (roles.isPromoting()) {
-            throw new OwnerBusyException(host.name() + " is about to change its role: its log is cleaned another time");
+        if (roles.isLogBusy()) {
+            throw new OwnerBusyException(host.name() + " waits for its disk: its log is cleaned another time");
         }
         try {
             step.run();

@@ -91,7 +91,6 @@ final class Outages {
         // One that waits for room would wait for ever.
         if (isThere.isPresent() && (!published.isFailed() || awaitsRoom) && !published.isClosed()) {
             awaitsRoom = false;
-            roles.forgetPromotion();
             host.stop("its data directory has failed");
         }
     }
@@ -107,7 +106,6 @@ final class Outages {
     /// After a sync that failed nobody knows what is on the disk (L6), on a full one too; a write that found no room
     /// has only not been done.
     void storageFailed(IOException failure) {
-        roles.forgetPromotion();
         var openLog = log.current();
         var hasStopped = published.isFailed();
         if (openLog.isEmpty() || (hasStopped && !awaitsRoom)) {
@@ -161,7 +159,7 @@ final class Outages {
     /// The leader's log start comes only over the stream.
     private void followWithoutRoom() {
         var nowMillis = services.nowMillis();
-        if (awaitsRoom && !roles.hasRole() && nowMillis - followedMillis >= FollowerRole.WITHOUT_ROOM_RETRY_MILLIS) {
+        if (awaitsRoom && !roles.hasRole() && !roles.isLogBusy() && nowMillis - followedMillis >= FollowerRole.WITHOUT_ROOM_RETRY_MILLIS) {
             followedMillis = nowMillis;
             log.current().filter(this::mayFreeRoom).ifPresent(roles::follow);
         }
@@ -200,7 +198,7 @@ final class Outages {
     /// As what it is by then. If it was elected meanwhile no better one was left, and leading takes no room by itself.
     private void resumeIfThereIsRoom() {
         var current = log.current();
-        if (!awaitsRoom || current.isEmpty() || !published.isFailed()) {
+        if (!awaitsRoom || current.isEmpty() || !published.isFailed() || roles.isLogBusy()) {
             return;
         }
         var openLog = current.get();

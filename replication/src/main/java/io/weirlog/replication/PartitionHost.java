@@ -236,14 +236,14 @@ final class PartitionHost implements Shard.Member, KeeperHost {
             outages.stopFollowing();
         }
         outages.leaveIfFailed();
-        if (!roles.isPromoting() && !published.isFailed() && !published.isClosed()) {
+        if (!roles.isLogBusy() && !published.isFailed() && !published.isClosed()) {
             log.current().ifPresent(openLog -> roles.changed(known, changed, openLog));
         }
     }
 
     @Override
     public void signalIfSettled() {
-        if (!roles.isPromoting()
+        if ((!roles.isLogBusy() || published.isFailed() || published.isClosed())
                 && !outages.isLeaving()
                 && (log.isOpen() || !(published.current() instanceof PartitionView.Opening))) {
             settlement.signal();
@@ -277,7 +277,6 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     Optional<PartitionLog> release() {
         endTurn();
         roles.end(AppendResult.UnknownCause.SHUTTING_DOWN, "the partition was closed before the acknowledgement");
-        roles.forgetPromotion();
         published.publish(new PartitionView.Closed());
         turn.signalIfQuiet();
         signalIfSettled();
@@ -361,7 +360,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     private long restMillis() {
         var role = roles.current();
-        return role.isEmpty() || roles.isPromoting() || published.isFailed() || log.needsTicks()
+        return role.isEmpty() || roles.isLogBusy() || published.isFailed() || log.needsTicks()
                 ? 0
                 : role.get().restMillis();
     }
@@ -380,7 +379,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     /// Tries again what no file could be opened for.
     private void makeUpFor() {
         var openLog = log.current();
-        if (openLog.isEmpty() || roles.isPromoting() || published.isFailed()) {
+        if (openLog.isEmpty() || roles.isLogBusy() || published.isFailed()) {
             return;
         }
         roles.takeIfMissing(openLog.get());

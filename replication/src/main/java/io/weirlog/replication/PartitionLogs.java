@@ -111,14 +111,17 @@ final class PartitionLogs implements PartitionHost.Disk {
         }
     }
 
-    /// Until it has ended, no other partition gets the log's directory.
+    /// Until it has ended, no other partition gets the log's directory. It holds the log's monitor, so that
+    /// [LogDisposal] does not close the log in the middle of a change.
     @Override
     public void runFor(PartitionHost host, PartitionLog log, Runnable task) {
         turns.hold(host);
         try {
             threads.of(log.directory()).execute(() -> {
                 try {
-                    task.run();
+                    synchronized (log) {
+                        task.run();
+                    }
                 } finally {
                     turns.leave(host);
                 }

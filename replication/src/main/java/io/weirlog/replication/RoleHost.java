@@ -31,6 +31,10 @@ interface RoleHost {
     /// A writer may try again, and nothing else has to be done.
     void warnOf(SystemLimitException limit);
 
+    /// Changes the log off the owner's thread: see [LogWork#begin]. The owner continues only if the role is still this
+    /// one. Until then the role must leave the log alone.
+    void runOnDisk(PartitionRole asks, String what, LogWork.Step step, Runnable release);
+
     /// Runs a task on the owner's thread if the role is still this one; `then` in any case.
     void whileIn(PartitionRole asked, Runnable task, Runnable then);
 

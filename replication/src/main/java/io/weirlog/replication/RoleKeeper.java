@@ -1,5 +1,6 @@
 package io.weirlog.replication;
 
+import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
@@ -38,7 +39,7 @@ final class RoleKeeper implements RoleHost {
     private final ReplicaLog log;
     private final PublishedView published;
     private final FormerRoles former;
-    private final Promotion promotion;
+    private final LogWork work;
     private @Nullable PartitionRole role;
     /// No file could be opened for it, until the next tick.
     private boolean roleIsMissing;
@@ -57,7 +58,7 @@ final class RoleKeeper implements RoleHost {
         this.log = log;
         this.published = published;
         this.former = new FormerRoles(lastSession);
-        this.promotion = new Promotion(host, services.watermarks(), this::promoted, this::limitReached);
+        this.work = new LogWork(host, this::limitReached);
     }
 
     Optional<PartitionRole> current() {
@@ -72,14 +73,9 @@ final class RoleKeeper implements RoleHost {
         return role instanceof LeaderRole leader ? Optional.of(leader) : Optional.empty();
     }
 
-    /// Nobody may touch the log meanwhile.
-    boolean isPromoting() {
-        return promotion.isUnderWay();
-    }
-
-    /// What comes of a promotion that is under way does not matter any more.
-    void forgetPromotion() {
-        promotion.forget();
+    /// Whether another thread has the log ([LogWork]). Nobody may change it meanwhile, and assignments wait.
+    boolean isLogBusy() {
+        return work.isInFlight();
     }
 
     // From one role to the next.
@@ -137,7 +133,26 @@ final class RoleKeeper implements RoleHost {
             published.publish(new PartitionView.Following(
                     Optional.empty(), promoted.leaderEpoch(), published.highWatermark(), openLog));
         }
-        promotion.begin(promoted, openLog);
+        work.begin(
+                openLog,
+                "lead in epoch " + promoted.leaderEpoch(),
+                () -> {
+                    beginEpoch(promoted, openLog);
+                    return () -> promoted(promoted, openLog);
+                },
+                () -> {});
+    }
+
+    /// R4. Off the owner's thread.
+    private void beginEpoch(PartitionAssignment promoted, PartitionLog openLog) throws IOException {
+        // It may have been cut as a follower, and have had no room to note that.
+        services.watermarks().cut(promoted.id(), openLog);
+        openLog.beginEpoch(promoted.leaderEpoch());
+        if (promoted.logConfig().durability() == Durability.FSYNC
+                && openLog.logEndOffset().isAfter(openLog.logStartOffset())) {
+            // What recovery found may never have been synced, and leading it means calling it safe.
+            openLog.sync();
+        }
     }
 
     private void promoted(PartitionAssignment promoted, PartitionLog openLog) {
@@ -147,7 +162,6 @@ final class RoleKeeper implements RoleHost {
         var assignment = host.assignment();
         if (!promoted.leaderEpoch().equals(assignment.leaderEpoch())) {
             take(openLog);
-            host.signalIfSettled();
             return;
         }
         var leader = new LeaderRole(this, services, published, assignment, openLog);
@@ -159,7 +173,6 @@ final class RoleKeeper implements RoleHost {
                 new PartitionView.Leading(leader.epoch(), openLog.logEndOffset(), leader.highWatermark(), openLog));
         leader.start();
         published.wakeAll();
-        host.signalIfSettled();
     }
 
     /// Ends the role, if there is one: whoever waits is told that the outcome is unknown.
@@ -201,6 +214,30 @@ final class RoleKeeper implements RoleHost {
     @Override
     public void outOfRoom(String message) {
         host.outOfRoom(message);
+    }
+
+    @Override
+    public void runOnDisk(PartitionRole asks, String what, LogWork.Step step, Runnable release) {
+        var known = host.assignment();
+        var openLog = log.current().orElseThrow();
+        work.begin(
+                openLog,
+                what,
+                () -> {
+                    var next = step.run();
+                    return () -> resume(asks, known, openLog, next);
+                },
+                release);
+    }
+
+    /// An assignment that came meanwhile goes first: a follower must not confirm a leader that it knows is deposed.
+    private void resume(PartitionRole asked, PartitionAssignment known, PartitionLog openLog, Runnable next) {
+        if (asked.equals(role)) {
+            changed(known, host.assignment(), openLog);
+        }
+        if (asked.equals(role)) {
+            next.run();
+        }
     }
 
     @Override

@@ -4,11 +4,12 @@ import static io.weirlog.replication.LoneFollower.progress;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.LeaderMessage;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A follower's disk hangs in a write, and its leader goes on.
@@ -16,17 +17,25 @@ class HungFollowerTest {
     @TempDir
     private Path folder;
 
-    @Test
-    void onlyTheNewestWatermarkWaitsAndItPassesNoBatch() throws Exception {
+    /// The first batch of an epoch is written off the owner's thread, and later ones by the owner.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void onlyTheNewestWatermarkWaitsAndItPassesNoBatch(int first) throws Exception {
         try (var follower = new LoneFollower(folder)) {
             follower.assign(LogConfig.defaults());
             var session = follower.accept(progress(0, 0));
+            if (first > 0) {
+                follower.sendRecord(session, 0, 1);
+                await(() -> ((PartitionView.Following) follower.view()).highWatermark().value() == 1);
+            }
+            // The sync of that first batch must not be what the test takes for the hung write.
+            await(() -> ((PartitionView.Following) follower.view()).log().syncedOffset().value() == first);
             follower.disk.silence(folder.resolve("a/orders-0"));
-            follower.sendRecord(session, 0, 0);
+            follower.sendRecord(session, first, 0);
             follower.disk.awaitAsked();
             var held = new AtomicInteger(1);
             follower.send(new LeaderMessage.Moved(session, progress(1, 0)), held::decrementAndGet);
-            follower.sendRecord(session, 1, 1);
+            follower.sendRecord(session, first + 1, 1);
             for (var highWatermark = 1; highWatermark <= 10_000; highWatermark++) {
                 held.incrementAndGet();
                 follower.send(new LeaderMessage.Moved(session, progress(highWatermark, 0)), held::decrementAndGet);
@@ -35,7 +44,7 @@ class HungFollowerTest {
             follower.disk.answer();
             await(() -> held.get() == 0);
             assertEquals(
-                    2,
+                    first + 2,
                     ((PartitionView.Following) follower.view()).highWatermark().value());
         }
     }

@@ -30,12 +30,14 @@ import org.jspecify.annotations.Nullable;
 /// A broker that follows `orders-0` on a real disk. The test speaks for the leader.
 final class LoneFollower implements DiskRoom, AutoCloseable {
     private static final BrokerId LEADER = new BrokerId(2);
-    private static final int EPOCH = 3;
+    static final int EPOCH = 3;
 
     final FailingStorage disk = new FailingStorage();
     final SteppedClock clock = new SteppedClock();
     final Partitions partitions;
     volatile boolean full;
+    /// Followers go on, but those that have stopped wait.
+    volatile boolean tight;
 
     private final LinkedBlockingQueue<FollowerMessage> said = new LinkedBlockingQueue<>();
     private volatile ReplicaTransport.@Nullable Listener stream;
@@ -88,13 +90,18 @@ final class LoneFollower implements DiskRoom, AutoCloseable {
 
     @Override
     public boolean mayResume(Path directory) {
-        return !full;
+        return !full && !tight;
     }
 
     void assign(LogConfig config) throws InterruptedException {
-        var replicas = List.of(LEADER, LonePartition.SELF);
-        partitions.assign(LonePartition.assignment(LonePartition.ID, replicas, Optional.of(LEADER), EPOCH, config));
+        hand(config, EPOCH);
         assertTrue(partitions.awaitOpen(List.of(LonePartition.ID), 20_000));
+    }
+
+    /// Hands an assignment over without waiting for its role.
+    void hand(LogConfig config, int epoch) {
+        var replicas = List.of(LEADER, LonePartition.SELF);
+        partitions.assign(LonePartition.assignment(LonePartition.ID, replicas, Optional.of(LEADER), epoch, config));
     }
 
     PartitionView view() {
