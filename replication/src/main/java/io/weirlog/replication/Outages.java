@@ -23,13 +23,17 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// However it went out of service, it asks to be left out of the in-sync set (see [Departure]). While it
-/// waits for room, retention, compaction and the leader's deletions continue, unless a write of its log has failed.
+/// waits for room, retention, compaction and the leader's deletions continue. A log whose write has failed is
+/// reopened for that.
 ///
 /// For the owner thread, but for [#mayFreeRoom].
 final class Outages {
     private static final Logger LOG = LoggerFactory.getLogger(Outages.class);
     /// How long a damaged replica delays the start of its broker, if the controller does not let it leave.
     private static final long LEAVING_MILLIS_MAX = 30_000;
+
+    /// How long a log whose write found no room waits before it is reopened without room. Recovery reads its end.
+    private static final long REOPEN_MILLIS = 30_000;
 
     private final KeeperHost host;
     private final HostServices services;
@@ -42,6 +46,8 @@ final class Outages {
     private volatile boolean awaitsRoom;
     /// When it stopped for lack of room, or last began to follow without room.
     private long followedMillis;
+    /// When it stopped for lack of room, or its log was last reopened without room.
+    private long reopenedMillis;
 
     /// Brings a damaged replica back into service.
     ///
@@ -100,6 +106,7 @@ final class Outages {
         LOG.warn("{} is out of service: {}", host.name(), message);
         awaitsRoom = true;
         followedMillis = services.nowMillis();
+        reopenedMillis = followedMillis;
         host.stop(message);
     }
 
@@ -148,12 +155,39 @@ final class Outages {
             host.signalIfSettled();
         }
         resumeIfThereIsRoom();
+        reopenWithoutRoom();
         followWithoutRoom();
     }
 
     /// Whether the replica waits for room with a log from which records can be deleted. For any thread.
     boolean mayFreeRoom(PartitionLog openLog) {
         return awaitsRoom && published.isFailed() && !openLog.isPoisoned();
+    }
+
+    /// Nothing can be deleted from a log whose write has failed, and deleting may be the only way to get room.
+    private void reopenWithoutRoom() {
+        var nowMillis = services.nowMillis();
+        if (!awaitsRoom || !published.isFailed() || roles.isLogBusy() || nowMillis - reopenedMillis < REOPEN_MILLIS) {
+            return;
+        }
+        log.current()
+                .filter(openLog -> openLog.isPoisoned() && openLog.mayBeReopened())
+                .ifPresent(poisoned -> {
+                    reopenedMillis = nowMillis;
+                    stopFollowing();
+                    var _ = log.letGo();
+                    host.reopen(poisoned);
+                });
+    }
+
+    /// The log has been opened: begins its role, unless the replica still waits for room.
+    void opened(PartitionLog openLog) {
+        if (awaitsRoom && published.isFailed()) {
+            resumeIfThereIsRoom();
+        } else {
+            awaitsRoom = false;
+            roles.take(openLog);
+        }
     }
 
     /// The leader's log start comes only over the stream.

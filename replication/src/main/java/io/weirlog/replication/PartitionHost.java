@@ -210,7 +210,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
                 within(openLog, highWatermark.isBefore(knownHighWatermark) ? knownHighWatermark : highWatermark));
         // It may have changed while the log was being opened.
         openLog.reconfigure(assignment.logConfig());
-        roles.take(openLog);
+        outages.opened(openLog);
         signalIfSettled();
         return true;
     }

@@ -5,6 +5,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import java.nio.file.Files;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
@@ -86,5 +87,25 @@ class FullFollowerTest {
         follower.full = false;
         await(() -> follower.view() instanceof PartitionView.Following following
                 && following.highWatermark().value() == 20);
+    }
+
+    @Test
+    void retentionContinuesAfterAWriteHasFailed() throws Exception {
+        follower.full = false;
+        var session = follower.accept(progress(10, 0));
+        follower.tight = true;
+        follower.disk.fill(folder.resolve("a/orders-0"));
+        follower.sendRecord(session, 10, 11);
+        await(() -> log.isPoisoned() && follower.view() instanceof PartitionView.Failed);
+
+        // Enough for small files, but less than a follower needs.
+        follower.disk.makeRoom(folder.resolve("a/orders-0"));
+        follower.assign(config().retentionBytes(OptionalLong.of(1_000)).build());
+        follower.clock.step(Duration.ofSeconds(30));
+        await(() -> !Files.exists(folder.resolve("a/orders-0/00000000000000000007.log")));
+        assertInstanceOf(PartitionView.Failed.class, follower.view());
+
+        follower.tight = false;
+        await(() -> follower.view() instanceof PartitionView.Following);
     }
 }
