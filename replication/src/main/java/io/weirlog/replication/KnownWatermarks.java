@@ -185,6 +185,13 @@ final class KnownWatermarks {
         return folders.computeIfAbsent(path, unknown -> new Folder(unknown, Map.of()));
     }
 
+    /// Lowers the watermark of an opened log to the log's start, which it returns. [#cut] saves that.
+    Offset distrust(TopicPartition id, PartitionLog log) {
+        var start = log.logStartOffset();
+        of(log).lower(id, start);
+        return start;
+    }
+
     /// To be called after a log was opened or truncated, before anything is appended to it. Waits for the disk only if
     /// the file may hold a watermark beyond the log's end.
     void cut(TopicPartition id, PartitionLog log) throws IOException {

@@ -139,6 +139,18 @@ class LostLogTest extends ThreeBrokers {
         assertFalse(Files.exists(first().resolve(LOG + ".stray")));
     }
 
+    /// The copy may end with records that were truncated after it was made.
+    @Test
+    void nothingOfAShortenedLogCountsAsCommitted() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        putOlderLogBack();
+        start(ONE);
+        controller().restartWith(List.of(TWO, THREE));
+        broker(ONE).assign(controller().current());
+        await(() -> view(ONE) instanceof PartitionView.Following);
+        assertEquals(0, highWatermark(ONE));
+    }
+
     /// A broker asks to be put into service once its partitions are open.
     @Test
     void theStartWaitsUntilTheReplicaHasLeftAndARestartKeepsTheEvidence() throws Exception {
