@@ -20,6 +20,8 @@ import java.util.Optional;
 /// @param eligibleLeaderReplicas left the in-sync set while it was too small to acknowledge more, so they still
 ///     hold all that was acknowledged (KIP-966); disjoint from `inSyncReplicas` (R11)
 /// @param reassignment the move to other replicas that is under way
+/// @param cleanSince no election after the beginning of this leader epoch may have lost committed records (R12). Empty
+///     until the partition first changes at a feature level that records it
 public record PartitionImage(
         int partition,
         List<BrokerId> replicas,
@@ -28,7 +30,8 @@ public record PartitionImage(
         LeaderEpoch leaderEpoch,
         long partitionEpoch,
         List<BrokerId> eligibleLeaderReplicas,
-        Optional<Reassignment> reassignment) {
+        Optional<Reassignment> reassignment,
+        Optional<LeaderEpoch> cleanSince) {
     public PartitionImage {
         replicas = List.copyOf(replicas);
         inSyncReplicas = List.copyOf(inSyncReplicas);
@@ -78,6 +81,7 @@ public record PartitionImage(
                 leaderEpoch,
                 partitionEpoch,
                 eligibleLeaderReplicas,
+                Optional.empty(),
                 Optional.empty());
     }
 

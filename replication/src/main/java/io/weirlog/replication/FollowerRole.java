@@ -153,7 +153,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     @Override
     public void changed(PartitionAssignment changed) {
         step(new FollowerEvent.Assigned(
-                changed.isComplete(services.self()), changed.logConfig().wasCompacted()));
+                changed.isComplete(services.self()), changed.logConfig().wasCompacted(), changed.losslessSince()));
     }
 
     @Override

@@ -25,8 +25,9 @@ public record PartitionAssignment(
         LogConfig logConfig) {
     /// @param eligible replicas outside the in-sync set that still have all acknowledged records (R11)
     /// @param unclean `unclean.leader.election.enable`
-    public record Elections(Set<BrokerId> eligible, boolean unclean) {
-        public static final Elections IN_SYNC_ONLY = new Elections(Set.of(), false);
+    /// @param cleanSince no election after the beginning of this epoch was unclean; empty if that is not recorded
+    public record Elections(Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince) {
+        public static final Elections IN_SYNC_ONLY = new Elections(Set.of(), false, Optional.empty());
 
         public Elections {
             eligible = Set.copyOf(eligible);
@@ -71,6 +72,12 @@ public record PartitionAssignment(
     /// Whether the controller counts on the replica to have all acknowledged records, and may elect it cleanly (R2).
     boolean isComplete(BrokerId replica) {
         return metadata.inSync().contains(replica) || elections.eligible().contains(replica);
+    }
+
+    /// The epoch from which on the leader must have all committed records. A topic that allows unclean elections
+    /// promises nothing: its last complete replica leads with whatever it has ([Shortfall]).
+    Optional<LeaderEpoch> losslessSince() {
+        return elections.unclean() ? Optional.empty() : elections.cleanSince();
     }
 
     boolean hasCompleteBesides(BrokerId replica) {

@@ -110,7 +110,7 @@ class DepartureTest {
                 outside.leader(),
                 outside.metadata(),
                 Set.of(),
-                new PartitionAssignment.Elections(Set.of(SELF), false),
+                new PartitionAssignment.Elections(Set.of(SELF), false, Optional.empty()),
                 outside.logConfig());
         assertFalse(departure.isThrough(eligible));
         assertTrue(departure.ask(eligible, 60_000).isPresent());

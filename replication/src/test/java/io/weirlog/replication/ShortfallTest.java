@@ -52,7 +52,7 @@ class ShortfallTest {
                 Optional.empty(),
                 new PartitionMetadata(new LeaderEpoch(1), 1, brokers(replicas), brokers(inSync), 1, Map.of()),
                 Set.copyOf(brokers(adding)),
-                new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), unclean),
+                new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), unclean, Optional.empty()),
                 LogConfig.defaults());
         var missing = new Shortfall(
                 Path.of("orders-0"), Optional.empty(), saved ? Optional.of(new Offset(10)) : Optional.empty());

@@ -237,7 +237,7 @@ public final class Broker implements MetadataListener {
                         standings),
                 Set.copyOf(partition.addingReplicas()),
                 new PartitionAssignment.Elections(
-                        Set.copyOf(partition.eligibleLeaderReplicas()), topicSettings.uncleanElection()),
+                        Set.copyOf(partition.eligibleLeaderReplicas()), topicSettings.uncleanElection(), partition.cleanSince()),
                 topicSettings.logConfig());
     }
 

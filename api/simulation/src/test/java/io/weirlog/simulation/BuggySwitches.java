@@ -57,7 +57,8 @@ final class BuggySwitches extends SimSwitches {
                 former.leaderEpoch(),
                 after.partitionEpoch(),
                 after.eligibleLeaderReplicas(),
-                after.reassignment());
+                after.reassignment(),
+                after.cleanSince());
         return new MetadataEvent.PartitionChanged(id, name, image, Optional.empty());
     }
 

@@ -99,6 +99,7 @@ final class ImageCodec {
                 .setPartitionEpoch(partition.partitionEpoch())
                 .addAllEligibleLeaderReplicas(Fields.numbers(partition.eligibleLeaderReplicas()));
         partition.leader().ifPresent(leader -> record.setLeader(leader.value()));
+        partition.cleanSince().ifPresent(epoch -> record.setCleanSinceEpoch(epoch.value()));
         partition
                 .reassignment()
                 .ifPresent(move -> record.setReassignment(ReassignmentRecord.newBuilder()
@@ -121,7 +122,8 @@ final class ImageCodec {
                     new LeaderEpoch(record.getLeaderEpoch()),
                     record.getPartitionEpoch(),
                     Fields.brokers(record.getEligibleLeaderReplicasList()),
-                    record.hasReassignment() ? Optional.of(image(record.getReassignment())) : Optional.empty());
+                    record.hasReassignment() ? Optional.of(image(record.getReassignment())) : Optional.empty(),
+ record.hasCleanSinceEpoch() ? Optional.of(new LeaderEpoch(record.getCleanSinceEpoch())) : Optional.empty());
         } catch (InvariantViolation e) {
             throw new MalformedRecordException("a partition that contradicts itself", e);
         }

@@ -54,6 +54,9 @@ public enum Feature {
     /// acknowledged records (R10).
     DIRECTORY_GENERATIONS(
             3, "A broker whose data directory was put back from an older copy catches up before it may lead."),
+    /// Each partition records since which leader epoch its elections have been clean (R12).
+    UNCLEAN_ELECTIONS_ARE_RECORDED(
+            3, "A follower that is not in sync also keeps committed records that a cleanly elected leader lacks."),
     /// The cancel of a drain is a command of its own, which leaves a fenced broker fenced.
     DRAINS_ARE_CANCELLED_IN_THE_LOG(
             3, "The cancel of a silent broker's drain still holds after another controller has become active."),

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.PartitionImage;
 import io.weirlog.metadata.Reassignment;
@@ -117,6 +118,7 @@ final class PartitionChange {
                 && after.eligible().equals(before.eligibleLeaderReplicas())) {
             return Optional.empty();
         }
+        boolean clean = moving.clean() && after.clean();
         var image = new PartitionImage(
                 before.partition(),
                 reached.replicas(),
@@ -125,12 +127,23 @@ final class PartitionChange {
                 elected ? before.leaderEpoch().next() : before.leaderEpoch(),
                 Math.incrementExact(before.partitionEpoch()),
                 after.eligible(),
-                reached.reassignment());
-        boolean clean = moving.clean() && after.clean();
+                reached.reassignment(),
+                cleanSince(before, clean, elected));
         var election = elected
                 ? Optional.of(new Election(letGo ? ElectionReason.REASSIGNED : reason, clean))
                 : Optional.<Election>empty();
         return Optional.of(new MetadataEvent.PartitionChanged(topic.id(), topic.name(), image, election));
+    }
+
+    /// An only replica is elected whatever it has lost, and a replica that is being added may have more.
+    private Optional<LeaderEpoch> cleanSince(PartitionImage before, boolean clean, boolean elected) {
+        if (!state.has(Feature.UNCLEAN_ELECTIONS_ARE_RECORDED)) {
+            return Optional.empty();
+        }
+        boolean mayLose = !clean || (elected && before.settledReplicas().size() == 1);
+        return mayLose
+                ? Optional.of(before.leaderEpoch().next())
+                : before.cleanSince().or(() -> Optional.of(before.leaderEpoch()));
     }
 
     private Outcome outcome(PartitionImage before, Layout layout, List<BrokerId> wanted) {

@@ -1,29 +1,50 @@
 package io.weirlog.replication.core;
 
+import io.weirlog.common.LeaderEpoch;
+import java.util.Optional;
 import io.weirlog.common.Offset;
 
 /// Decides whether a follower may give up records below its own watermark in one leader epoch (R12).
 ///
-/// The metadata do not record whether an election was unclean. But an unclean election leaves no complete replica
-/// besides its leader, and a follower becomes complete again only after it has truncated. So a follower that has been
-/// complete in this epoch knows that its leader must have all committed records. A leader that asks for less has lost
-/// them unnoticed, for example with a data directory that was put back from an older copy.
+/// It may not if its leader must have them. A leader that asks for less has then lost them unnoticed. The follower
+/// knows that in two ways:
+///
+/// - It has been complete in this epoch. An unclean election leaves no complete replica besides its leader, and a
+///   follower becomes complete again only after it has truncated.
+/// - The metadata record no unclean election since its last committed record was written. That does not count for a
+///   compacted log, whose leader may know the start of an epoch only roughly.
 final class CommittedRecords {
     private final LogOutline log;
     private boolean wasComplete;
     private boolean wasCompacted;
+    private Optional<LeaderEpoch> losslessSince = Optional.empty();
 
     CommittedRecords(LogOutline log) {
         this.log = log;
     }
 
-    void assigned(FollowerEvent.Assigned assigned) {
+    /// @return whether a truncation that was refused may be allowed now
+    boolean assigned(FollowerEvent.Assigned assigned) {
         wasComplete |= assigned.complete();
         wasCompacted |= assigned.compacted();
+        var isRelaxed = losslessSince.isPresent() && assigned.losslessSince().isEmpty();
+        losslessSince = assigned.losslessSince();
+        return isRelaxed;
     }
 
     boolean mayCutTo(Offset end, Offset highWatermark) {
-        return !wasComplete || !end.isBefore(highWatermark) || !log.start().isBefore(highWatermark);
+        if (!end.isBefore(highWatermark) || !log.start().isBefore(highWatermark)) {
+            return true;
+        }
+        return !wasComplete
+                && (wasCompacted || losslessSince.filter(epoch -> hasRecordSince(epoch, highWatermark)).isEmpty());
+    }
+
+    /// Whether a record before `end` is of this epoch or a later one.
+    private boolean hasRecordSince(LeaderEpoch epoch, Offset end) {
+        return log.earliestEpoch().filter(first -> !epoch.isAfter(first)).isPresent()
+                || (epoch.value() > 0
+                        && log.endOfEpoch(new LeaderEpoch(epoch.value() - 1)).endOffset().isBefore(end));
     }
 
     /// A follower that has fallen behind its leader's compaction must copy the log again, from a sound leader too.

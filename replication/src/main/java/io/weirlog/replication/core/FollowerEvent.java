@@ -1,5 +1,8 @@
 package io.weirlog.replication.core;
 
+import io.weirlog.common.LeaderEpoch;
+import java.util.Optional;
+
 /// What happens to a partition that this broker follows.
 public sealed interface FollowerEvent {
     /// There is a stream to the leader's broker.
@@ -13,7 +16,8 @@ public sealed interface FollowerEvent {
     ///
     /// @param complete whether this replica is in sync or eligible
     /// @param compacted whether the topic is
-    record Assigned(boolean complete, boolean compacted) implements FollowerEvent {}
+    /// @param losslessSince the leader has all committed records of this and later epochs; empty if that is unknown
+    record Assigned(boolean complete, boolean compacted, Optional<LeaderEpoch> losslessSince) implements FollowerEvent {}
 
     /// The disk has no room for batches, as long as this follower lasts. It only asks where the leader's log starts.
     record OutOfRoom() implements FollowerEvent {}

@@ -20,8 +20,9 @@ import java.util.List;
 ///               the same, after OutOfRoom        watermark, DeleteRecordsBefore, Send: Close Waiting
 ///               Received: Diverged               CutLog                                      Cutting
 ///               Received: StartOver              StartLogAt                                  Cutting
-///               either, against CommittedRecords ReportLeaderLacks                           Disconnected
+///               either, against CommittedRecords ReportLeaderLacks                           Keeping
 ///               Received: Refused                                                            Waiting
+/// Keeping       Assigned: loss is allowed now    Send: Open                                  Opening
 /// Cutting       LogCut                           Send: Open                                  Opening
 /// Following     Received: Batches                Append                                      Following
 ///               Appended                         Ack (page-cache) or SyncLog (fsync), watermark
@@ -57,7 +58,9 @@ public class FollowerPartition {
         OPENING,
         CUTTING,
         FOLLOWING,
-        WAITING
+        WAITING,
+        /// Connected to a leader that lacks committed records.
+        KEEPING
     }
 
     private final Terms terms;
@@ -128,7 +131,11 @@ public class FollowerPartition {
             case FollowerEvent.Disconnected() -> state = State.DISCONNECTED;
             case FollowerEvent.Received(var message) when owns(message) -> onMessage(message, effects);
             case FollowerEvent.Received stale -> {}
-            case FollowerEvent.Assigned assigned -> committed.assigned(assigned);
+            case FollowerEvent.Assigned assigned -> {
+                if (committed.assigned(assigned) && state == State.KEEPING) {
+                    open(effects);
+                }
+            }
             case FollowerEvent.OutOfRoom() -> hasRoom = false;
             case FollowerEvent.LogCut() -> onCut(effects);
             case FollowerEvent.Appended() -> onAppended(effects);
@@ -141,7 +148,7 @@ public class FollowerPartition {
 
     /// KAFKA-13207: what was meant for an earlier attempt must not touch the log.
     boolean owns(LeaderMessage message) {
-        return message.session().equals(session) && state != State.DISCONNECTED;
+        return message.session().equals(session) && state != State.DISCONNECTED && state != State.KEEPING;
     }
 
     private void onMessage(LeaderMessage message, List<FollowerEffect> effects) {
@@ -229,9 +236,10 @@ public class FollowerPartition {
         }
     }
 
-    /// The leader's answer cannot change in this epoch, so the follower asks again only on a new stream.
+    /// The leader's answer cannot change in this epoch, so the follower asks again only on a new stream, or
+    /// once the topic allows the loss.
     private void keepLog(Offset lackedFrom, List<FollowerEffect> effects) {
-        state = State.DISCONNECTED;
+        state = State.KEEPING;
         effects.add(new FollowerEffect.ReportLeaderLacks(lackedFrom));
     }
 
