@@ -42,8 +42,10 @@ class FollowerDiskWaitsTest {
         follower.close();
     }
 
+    /// Only for files of epochs and truncations: the owner itself looks at the segments for retention.
     private void stallDisk() {
-        follower.disk.silence(folder.resolve("a/orders-0"));
+        follower.disk.silence(folder.resolve("a/orders-0/leader-epoch-checkpoint.tmp"));
+        follower.disk.silence(folder.resolve("a/orders-0/00000000000000000000.index"));
     }
 
     /// The owner answers this request after all that it was handed before.

@@ -69,6 +69,33 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
         return Optional.of(random.nextBoolean() ? flipAt(file, syncedBytes - 1L) : shorten(file, syncedBytes));
     }
 
+    /// Cuts the log in a batch before `end`, and removes all later segments. Half of the time the log's own notes of
+    /// its end go too.
+    ///
+    /// @return what it did; empty if the log has no record before `end`
+    public Optional<String> shortenBefore(long end) throws IOException {
+        var bases = bases(LogFileNames.LOG);
+        var start = LogStartFile.read(disk, directory).orElse(0);
+        var earlier = bases.stream().filter(base -> base < end).toList();
+        if (start >= end || earlier.isEmpty()) {
+            return Optional.empty();
+        }
+        long base = earlier.getLast();
+        var file = file(base, LogFileNames.LOG);
+        var done = shorten(file, bytesBefore(file, base, end));
+        for (var later : bases.subList(earlier.size(), bases.size())) {
+            for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {
+                disk.delete(file(later, suffix));
+            }
+        }
+        if (random.nextBoolean()) {
+            disk.delete(directory.resolve(LogFileNames.SYNCED_OFFSET));
+            disk.delete(directory.resolve(LogFileNames.CLEAN_SHUTDOWN));
+        }
+        disk.syncDirectory(directory);
+        return Optional.of(done);
+    }
+
     private long syncedOffset() throws IOException {
         return SyncedOffsetFile.read(disk, directory).orElse(0L);
     }

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.weirlog.simulation.SimPlan.Loss;
 import io.weirlog.common.Durability;
 import io.weirlog.replication.core.Bug;
 import io.weirlog.simulation.SimPlan.Fault;
@@ -57,6 +58,8 @@ final class BugPatches {
             case LET_GO_WITHIN_EPOCH, SNAPSHOT_TAKES_NOTHING_AWAY, UNLIMITED_MOVES_STAND_STILL ->
                 plan.has(Fault.REASSIGN);
             case TOPICS_OF_OLD_INDEX -> plan.groups();
+            case SHORT_LOG_TRUSTED -> plan.loss().isPresent() && !plan.has(Loss.OLDER_DISK);
+            case OLDER_DIRECTORY_TRUSTED -> plan.has(Loss.OLDER_DISK);
             case TRANSACTION_BEGINS_UNCONFIRMED,
                     CONFIRMED_BEFORE_MARKER,
                     LATE_MARKER_ENDS_NEXT,
@@ -96,6 +99,10 @@ final class BugPatches {
                         "await",
                         "io.weirlog.replication.OldBehaviour",
                         "answerAtOnce"));
+            case SHORT_LOG_TRUSTED ->
+                List.of(new Patch.Returns("io.weirlog.replication.Shortfall", "mayServe", true));
+            case OLDER_DIRECTORY_TRUSTED ->
+                List.of(new Patch.Returns("io.weirlog.metadata.core.GenerationRules", "hasOlderCopy", false));
             case SNAPSHOT_TAKES_NOTHING_AWAY -> List.of(new Patch.Skip("io.weirlog.server.Broker", "letGo"));
             case CRASHED_REPLICAS_LEAVE ->
                 // Either of the two that came since would do against most crashes.

@@ -32,6 +32,7 @@ public final class ClusterSim {
     final SimTransactions transactions;
     final SimCommittedReaders committedReaders;
     final SimFaults faults;
+    final SimLosses losses;
     final SimDamage damage;
     final SimHangs hangs;
     private final List<SimNode> nodes = new ArrayList<>();
@@ -47,7 +48,7 @@ public final class ClusterSim {
 
     ClusterSim(long seed, SimSwitches switches, Optional<PrintStream> story) {
         this.world = new SimWorld(seed, story);
-        this.plan = SimPlan.of(world.random("plan"));
+        this.plan = SimPlan.of(seed);
         this.switches = switches;
         this.network = new SimNetwork(world, plan.nodes());
         this.metadata = new SimMetadata(world, switches, new MetadataWatch(this)::committed);
@@ -61,6 +62,7 @@ public final class ClusterSim {
         this.transactions = new SimTransactions(this);
         this.committedReaders = new SimCommittedReaders(this);
         this.faults = new SimFaults(this);
+        this.losses = new SimLosses(this);
         this.damage = new SimDamage(this, seed);
         this.hangs = new SimHangs(this, seed);
         for (var i = 0; i < plan.partitions(); i++) {
@@ -146,6 +148,7 @@ public final class ClusterSim {
         groups.start();
         transactions.start();
         committedReaders.start();
+        losses.start();
         world.after(2_000_000, faults::next);
         damage.start();
         hangs.start();

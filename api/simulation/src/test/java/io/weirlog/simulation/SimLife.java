@@ -1,5 +1,9 @@
 package io.weirlog.simulation;
 
+import io.weirlog.server.replication.MetadataGenerations;
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.nio.file.Path;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
@@ -292,7 +296,8 @@ final class SimLife {
                 node.cleanlyStopped(),
                 node.directories(),
                 FeatureRange.SUPPORTED,
-                Optional.of(partitions().pageCacheId(node.bootId())));
+                Optional.of(partitions().pageCacheId(node.bootId())),
+                MetadataGenerations.found(partitions().generations(), directoryIds()));
         var _ = client().propose(command).whenComplete((reply, failure) -> {
             if (reply instanceof MetadataReply.BrokerRegistered(var registered, var index)) {
                 registered(registered, index);
@@ -302,12 +307,22 @@ final class SimLife {
         });
     }
 
+    private Map<Path, UUID> directoryIds() {
+        return IntStream.range(0, node.folders().size())
+                .boxed()
+                .collect(Collectors.toMap(node.folders()::get, node.directories()::get));
+    }
+
     private void registered(BrokerEpoch registered, long index) {
         epoch = registered;
         registeredIndex = index;
         node.registered(registered);
         world().say(() -> "n" + number() + " is registered in epoch " + registered);
         isrController.registered(registered);
+        // Their commands would change the runs of recorded seeds.
+        if (cluster.plan.loss().isPresent()) {
+            partitions().generations().begin(new MetadataGenerations(id(), registered, directoryIds(), client(), feed::image));
+        }
         feed.subscribe(Objects.requireNonNull(broker));
         feed.subscribe(coordinators().listener());
         if (transactions != null) {

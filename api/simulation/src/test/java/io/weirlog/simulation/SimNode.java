@@ -260,6 +260,11 @@ final class SimNode {
         cleanlyStopped = null;
     }
 
+    /// The disks of a stopped node are replaced by a copy of them.
+    void putBack(FaultyStorage copy) {
+        disk = copy;
+    }
+
     void stopCleanly() {
         var ending = life;
         if (ending == null || paused || !ending.isServing()) {

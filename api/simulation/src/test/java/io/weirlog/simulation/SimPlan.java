@@ -26,7 +26,8 @@ record SimPlan(
         int syncMicros,
         int appendEveryMicros,
         int inFlightMax,
-        boolean transactions) {
+        boolean transactions,
+        Optional<Loss> loss) {
     enum Fault {
         /// The process dies; what the kernel has stays.
         KILL,
@@ -77,7 +78,30 @@ record SimPlan(
         CRASH_AND_WIPE
     }
 
-    static SimPlan of(Random random) {
+    /// What a stopped broker's disk forgets, although it was synced: see [SimLosses].
+    enum Loss {
+        /// A partition's directory is gone.
+        FOLDER,
+        /// A partition's directory is put back from an older copy.
+        OLDER_FOLDER,
+        /// A log ends in the middle of an earlier segment.
+        SHORT_SEGMENT,
+        /// All data directories are put back from an older copy.
+        OLDER_DISK;
+
+        /// Lower seeds have no losses, so that recorded seeds keep their faults.
+        static final long FIRST_SEED = 20_000;
+
+        /// The seeds that end in 1, 3, 5 and 7 have one kind each.
+        private static Optional<Loss> of(long seed) {
+            var index = (int) (seed % 10 / 2);
+            return seed >= FIRST_SEED && seed % 2 == 1 && index < values().length
+                    ? Optional.of(values()[index])
+                    : Optional.empty();
+        }
+    }
+
+    private static SimPlan of(Random random, Optional<Loss> loss) {
         var nodes = 3 + random.nextInt(3);
         var replicas = Math.min(nodes, 2 + random.nextInt(nodes == 3 ? 2 : 3));
         var faults = EnumSet.noneOf(Fault.class);
@@ -90,14 +114,15 @@ record SimPlan(
         var compacted = random.nextInt(4) == 0;
         var durability = random.nextInt(5) < 2 ? Durability.FSYNC : Durability.PAGE_CACHE;
         // Groups whose records may get lost have nothing to promise.
-        var groups = durability == Durability.FSYNC && !faults.contains(Fault.WIPE);
+        var groups = durability == Durability.FSYNC && !faults.contains(Fault.WIPE) && !loss.equals(Optional.of(Loss.OLDER_DISK));
         return new SimPlan(
                 nodes,
                 1 + random.nextInt(2),
                 replicas,
                 1 + random.nextInt(Math.min(2, replicas)),
                 durability,
-                random.nextInt(8) == 0 && !compacted,
+                // Where unclean elections are allowed, a replica may lead with a short log.
+                random.nextInt(8) == 0 && !compacted && loss.isEmpty(),
                 compacted,
                 lastFault(random, groups),
                 groups,
@@ -109,16 +134,21 @@ record SimPlan(
                 200 + random.nextInt(3000),
                 20_000 + random.nextInt(200_000),
                 random.nextInt(4) == 0 ? 2 + random.nextInt(4) : 1,
-                random.nextInt(4) == 0);
+                random.nextInt(4) == 0,
+                loss);
     }
 
     /// What a seed has chosen.
     static SimPlan of(long seed) {
-        return of(new SimWorld(seed, Optional.empty()).random("plan"));
+        return of(new SimWorld(seed, Optional.empty()).random("plan"), Loss.of(seed));
     }
 
     boolean has(Fault fault) {
         return faults.contains(fault);
+    }
+
+    boolean has(Loss kind) {
+        return loss.equals(Optional.of(kind));
     }
 
     private static LastFault lastFault(Random random, boolean groups) {

@@ -30,7 +30,9 @@ final class SimRest {
     void restartWhereDisksFailed() {
         cluster.nodes().stream().filter(this::hasFailedDisk).forEach(node -> {
             world.count("node restarted by its operator");
+            var restore = cluster.losses.remedyFor(node);
             cluster.damage.killAndRestore(node);
+            restore.run();
         });
         world.after(5_000_000, this::restartWhereDisksFailed);
     }

@@ -16,6 +16,13 @@ class SimTest {
 
     @Test
     @Tag("long")
+    @DisabledIfSystemProperty(named = "weirlog.sim.seed", matches = ".*", disabledReason = "one seed is replayed")
+    void disksThatForgetCostNoRecord() throws Exception {
+        Sweeps.withLosses();
+    }
+
+    @Test
+    @Tag("long")
     void nothingIsLostAndTheClusterComesToRest() throws Exception {
         var only = Long.getLong("weirlog.sim.seed");
         if (only != null) {

@@ -27,6 +27,8 @@ final class Sweeps {
 
     private static final int QUICK_SEEDS = 50;
     private static final int QUICK_SEEDS_WITH_BOTH = 10;
+    private static final int SEEDS_WITH_LOSSES = Integer.getInteger("weirlog.sim.losses", 100);
+    private static final int QUICK_SEEDS_WITH_LOSSES = 4;
     private static final int TRACES_MAX = 10;
     private static final Path TRACES = Path.of("target", "simulation");
 
@@ -41,6 +43,7 @@ final class Sweeps {
 
     static void main() throws IOException {
         ofFirstSeeds();
+        withLosses();
         withTransactionsAndGroups();
     }
 
@@ -54,6 +57,7 @@ final class Sweeps {
                         LongStream.range(FIRST, FIRST + QUICK_SEEDS),
                         seedsWithBoth().limit(QUICK_SEEDS_WITH_BOTH),
                         FailedSeeds.CLUSTER.seeds(),
+                        seedsWithLosses().limit(QUICK_SEEDS_WITH_LOSSES),
                         BugSeeds.read().values().stream().mapToLong(BugSeeds.Start::seed))
                 .flatMapToLong(seeds -> seeds)
                 .distinct()
@@ -73,6 +77,15 @@ final class Sweeps {
                 outcomes.size(),
                 times("transaction ended: COMMIT", outcomes),
                 times("transaction ended: ABORT", outcomes));
+    }
+
+    static void withLosses() throws IOException {
+        sweep(seedsWithLosses().limit(SEEDS_WITH_LOSSES).toArray());
+    }
+
+    private static LongStream seedsWithLosses() {
+        return LongStream.iterate(Math.max(FIRST, SimPlan.Loss.FIRST_SEED), seed -> seed + 1)
+                .filter(seed -> SimPlan.of(seed).loss().isPresent());
     }
 
     private static boolean hasTransactionsAndGroups(long seed) {

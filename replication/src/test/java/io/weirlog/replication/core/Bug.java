@@ -77,6 +77,10 @@ public enum Bug {
     HUNG_REPLICA_REJOINS,
     /// Replicas leave although all disks are slow alike.
     SLOW_ALIKE_LEAVE,
+    /// L3: a log that is missing or ends below its saved watermark counts as complete.
+    SHORT_LOG_TRUSTED,
+    /// R10: a data directory from an older copy counts as complete.
+    OLDER_DIRECTORY_TRUSTED,
     /// KIP-890: a batch that comes after the end of its transaction begins one that nobody ends.
     TRANSACTION_BEGINS_UNCONFIRMED,
     /// That a transaction is open was said before its marker came, and counts for the batch after it.

@@ -1,0 +1,249 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.Durability;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.StoredLog;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.StoredFolder;
+import io.weirlog.simulation.SimPlan.Loss;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/// Lets one broker come back with less than it had synced ([Loss]). Half of the time all brokers end with it, and it
+/// returns first.
+///
+/// A run has one such loss, so another replica has the records. The loss is one that the product promises to notice:
+/// the log ends below its saved watermark, or the directory's generation is below the recorded one.
+final class SimLosses {
+    /// The longest time for which the other brokers stay away.
+    private static final int AWAY_MICROS_MAX = 2_500_000;
+
+    private final ClusterSim cluster;
+    private final SimWorld world;
+    private final Random random;
+    private final List<Harmed> harmed = new ArrayList<>();
+
+    /// A snapshot of a running broker's disks.
+    private record Copy(SimNode node, List<UUID> directories, FaultyStorage disk, List<Replica> replicas) {}
+
+    /// @param end of its log in the snapshot
+    private record Replica(TopicPartition id, Path folder, Path directory, Offset end) {}
+
+    /// @param before the broker's disks just before the loss
+    private record Harmed(SimNode node, Replica replica, FaultyStorage before) {}
+
+    SimLosses(ClusterSim cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.random = world.random("losses");
+    }
+
+    void start() {
+        cluster.plan.loss().ifPresent(kind -> world.after(1_000_000 + random.nextInt(3_000_000), () -> copy(kind)));
+    }
+
+    /// Repeats until a loss has happened, or the faults end.
+    private void copy(Loss kind) {
+        var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
+        var copy = new Copy(node, node.directories(), snapshot(node), replicasOn(node));
+        world.after(copy.replicas().isEmpty() ? 100_000 : 1_200_000 + random.nextInt(1_500_000), () -> {
+            try {
+                if (world.nowMicros() + AWAY_MICROS_MAX < cluster.plan.calmMicros() && !strike(kind, copy)) {
+                    copy(kind);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private FaultyStorage snapshot(SimNode node) {
+        return node.disk().recoverAs(LossMode.ALL_KEPT, random.nextLong());
+    }
+
+    private List<Replica> replicasOn(SimNode node) {
+        var replicas = new ArrayList<Replica>();
+        for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
+            for (var partition : topic.partitions()) {
+                var id = new TopicPartition(topic.id(), partition.partition());
+                view(node, id).flatMap(SimLosses::log).ifPresent(log -> node.folders().stream()
+                        .filter(log.directory()::startsWith)
+                        .forEach(folder -> replicas.add(new Replica(id, folder, log.directory(), log.logEndOffset()))));
+            }
+        }
+        return replicas;
+    }
+
+    private static Optional<PartitionView> view(SimNode node, TopicPartition id) {
+        return node.life().flatMap(life -> life.view(id));
+    }
+
+    private static Optional<PartitionLog> log(PartitionView view) {
+        return switch (view) {
+            case PartitionView.Leading leading -> Optional.of(leading.log());
+            case PartitionView.Following following -> Optional.of(following.log());
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
+        };
+    }
+
+    /// @return whether something was lost
+    private boolean strike(Loss kind, Copy copy) throws IOException {
+        var node = copy.node();
+        if (!node.isRunning() || copy.replicas().isEmpty() || !node.directories().equals(copy.directories())) {
+            return false;
+        }
+        end(node);
+        var done = kind == Loss.OLDER_DISK ? putDiskBack(copy) : harmReplica(kind, copy);
+        done.ifPresent(what -> {
+            world.count("lost: " + kind);
+            world.note(what, node.number(), 0, 0);
+            world.say(() -> "loss on " + node + ": " + what);
+            if (random.nextBoolean()) {
+                returnFirst(node);
+            }
+        });
+        return done.isPresent();
+    }
+
+    private void end(SimNode node) {
+        if (cluster.plan.durability() == Durability.FSYNC && random.nextBoolean()) {
+            node.crash();
+        } else {
+            node.kill();
+        }
+    }
+
+    private void returnFirst(SimNode first) {
+        for (var other : cluster.nodes()) {
+            if (other != first) {
+                other.stayAway(true);
+                end(other);
+                world.after(AWAY_MICROS_MAX - random.nextInt(1_000_000), () -> {
+                    other.stayAway(false);
+                    startIfDown(other);
+                });
+            }
+        }
+        world.after(50_000, () -> startIfDown(first));
+    }
+
+    private static void startIfDown(SimNode node) {
+        if (!node.isRunning()) {
+            node.start();
+        }
+    }
+
+    private Optional<String> putDiskBack(Copy copy) throws IOException {
+        var node = copy.node();
+        var recorded = cluster.metadata.latest().generations(node.id());
+        for (var i = 0; i < node.folders().size(); i++) {
+            var generation = new StoredFolder(copy.disk(), node.folders().get(i)).generation();
+            if (generation < recorded.getOrDefault(node.directories().get(i), 0L)) {
+                cluster.wiped();
+                node.putBack(copy.disk());
+                return Optional.of("its disks are back at generation " + generation);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> harmReplica(Loss kind, Copy copy) throws IOException {
+        var disk = copy.node().disk();
+        // Most often one of the topic that the oracle watches closely.
+        var watched = copy.replicas().stream()
+                .filter(each -> each.id().topicId().equals(ClusterSim.TOPIC))
+                .toList();
+        var candidates = watched.isEmpty() || random.nextInt(4) == 0 ? copy.replicas() : watched;
+        var replica = candidates.get(random.nextInt(candidates.size()));
+        var directory = replica.directory();
+        var saved = new StoredFolder(disk, replica.folder()).savedWatermark(replica.id());
+        if (saved.isEmpty() || !disk.exists(directory)) {
+            return Optional.empty();
+        }
+        var before = snapshot(copy.node());
+        Optional<String> done = Optional.empty();
+        if (kind == Loss.FOLDER) {
+            remove(disk, replica);
+            done = Optional.of(directory + " is gone");
+        } else if (kind == Loss.SHORT_SEGMENT) {
+            done = new StoredLog(disk, directory, random).shortenBefore(saved.get().value());
+        } else if (replica.end().isBefore(saved.get())) {
+            replace(disk, replica, copy.disk());
+            done = Optional.of(directory + " is back at offset " + replica.end());
+        }
+        done.ifPresent(_ -> harmed.add(new Harmed(copy.node(), replica, before)));
+        return done;
+    }
+
+    private static void remove(FaultyStorage disk, Replica replica) throws IOException {
+        if (disk.exists(replica.directory())) {
+            for (var name : disk.list(replica.directory())) {
+                disk.delete(replica.directory().resolve(name));
+            }
+            disk.syncDirectory(replica.directory());
+            disk.delete(replica.directory());
+            disk.syncDirectory(replica.folder());
+        }
+    }
+
+    private static void replace(FaultyStorage disk, Replica replica, FaultyStorage source) throws IOException {
+        remove(disk, replica);
+        disk.createDirectories(replica.directory());
+        for (var name : source.list(replica.directory())) {
+            var file = replica.directory().resolve(name);
+            try (var out = disk.openForWrite(file)) {
+                out.write(0, ByteBuffer.wrap(source.content(file)));
+                out.syncData();
+            }
+        }
+        disk.syncDirectory(replica.directory());
+        disk.syncDirectory(replica.folder());
+    }
+
+    /// Whether a log of this broker is out of service because of its loss.
+    boolean afflicts(SimNode node) {
+        return outOfService(node).findAny().isPresent();
+    }
+
+    private Stream<Harmed> outOfService(SimNode node) {
+        return harmed.stream()
+                .filter(each -> each.node() == node)
+                .filter(each -> view(node, each.replica().id()).orElse(null) instanceof PartitionView.Failed(var message)
+                        && message.contains("damaged"));
+    }
+
+    /// What an operator does once this running broker is stopped. The last complete replica stays out of service, so
+    /// the operator restores that one. All others must recover without help.
+    Runnable remedyFor(SimNode node) {
+        var needed = outOfService(node).filter(this::isLastComplete).toList();
+        return () -> needed.forEach(each -> {
+            world.count("lost log restored by its operator");
+            try {
+                replace(node.disk(), each.replica(), each.before());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private boolean isLastComplete(Harmed each) {
+        var image = MetadataImage.of(cluster.metadata.latest())
+                .partition(each.replica().id())
+                .orElseThrow();
+        return Stream.concat(image.inSyncReplicas().stream(), image.eligibleLeaderReplicas().stream())
+                .allMatch(each.node().id()::equals);
+    }
+}
