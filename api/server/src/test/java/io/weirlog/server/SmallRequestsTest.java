@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import org.junit.jupiter.api.Tag;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
@@ -30,6 +31,27 @@ class SmallRequestsTest {
             for (var i = 0; i < 10; i++) {
                 cluster.node(1).append(TOPIC, 0, "x".repeat(50_000));
             }
+            cluster.start(2);
+            var topic = DescribeTopicRequest.newBuilder().setName(TOPIC).build();
+            Await.await(
+                    "both replicas are in sync",
+                    () -> admin.describeTopic(topic).getTopic().getPartitions(0).getInSyncReplicasCount() == 2);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aFollowerTakesAStoredBatchAboveItsOwnLimit(@TempDir Path folder) throws Exception {
+        try (var cluster = new TestCluster(folder, 2, 1).with(2, ConfigKeys.MAX_REQUEST_BYTES, "64KiB")) {
+            cluster.start(1, 2);
+            var admin = cluster.node(1).admin();
+            var _ = admin.createTopic(CreateTopicRequest.newBuilder()
+                    .setName(TOPIC)
+                    .setPartitions(1)
+                    .setReplicationFactor(2)
+                    .build());
+            cluster.stop(2);
+            cluster.node(1).append(TOPIC, 0, "x".repeat(900_000));
             cluster.start(2);
             var topic = DescribeTopicRequest.newBuilder().setName(TOPIC).build();
             Await.await(
