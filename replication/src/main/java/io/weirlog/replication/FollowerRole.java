@@ -1,15 +1,12 @@
 package io.weirlog.replication;
 
-import io.weirlog.record.RecordBatch;
-import io.weirlog.common.LeaderEpoch;
-import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.core.FollowerEffect;
 import io.weirlog.replication.core.FollowerEvent;
 import io.weirlog.replication.core.FollowerMessage;
@@ -19,6 +16,9 @@ import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.LeaderLink;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,9 +118,7 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     public void received(FromLeader message, Runnable done) {
         // A `Moved` holds no memory of the network, so it may outlive `done`.
         moved.add(message.message())
-                .ifPresentOrElse(
-                        waiting -> deliver(() -> new FollowerEvent.Received(waiting.take()), done),
-                        done);
+                .ifPresentOrElse(waiting -> deliver(() -> new FollowerEvent.Received(waiting.take()), done), done);
     }
 
     private void deliver(Supplier<FollowerEvent> event, Runnable release) {

@@ -193,7 +193,10 @@ final class Outages {
     /// The leader's log start comes only over the stream.
     private void followWithoutRoom() {
         var nowMillis = services.nowMillis();
-        if (awaitsRoom && !roles.hasRole() && !roles.isLogBusy() && nowMillis - followedMillis >= FollowerRole.WITHOUT_ROOM_RETRY_MILLIS) {
+        if (awaitsRoom
+                && !roles.hasRole()
+                && !roles.isLogBusy()
+                && nowMillis - followedMillis >= FollowerRole.WITHOUT_ROOM_RETRY_MILLIS) {
             followedMillis = nowMillis;
             log.current().filter(this::mayFreeRoom).ifPresent(roles::follow);
         }

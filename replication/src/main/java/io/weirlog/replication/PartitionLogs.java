@@ -216,7 +216,8 @@ final class PartitionLogs implements PartitionHost.Disk {
             }
             var saved = makeReady(log, host);
             // An older copy may end with records that were truncated since. Its leader says what is committed.
-            var watermark = shortened.isPresent() && host.assignment().metadata().replicas().size() > 1
+            var watermark = shortened.isPresent()
+                            && host.assignment().metadata().replicas().size() > 1
                     ? watermarks.distrust(host.assignment().id(), log)
                     : saved;
             inOwnersThread(host, () -> hand(log, watermark, host));

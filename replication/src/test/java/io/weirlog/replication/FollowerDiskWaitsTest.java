@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.common.Durability;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The owner serves its other partitions while a follower's new epoch or truncation waits for the disk.
 class FollowerDiskWaitsTest {
-    private static final LogConfig CONFIG = LogConfig.builder().durability(Durability.PAGE_CACHE).build();
+    private static final LogConfig CONFIG =
+            LogConfig.builder().durability(Durability.PAGE_CACHE).build();
 
     @TempDir
     private Path folder;

@@ -5,13 +5,13 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import java.nio.file.Files;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;

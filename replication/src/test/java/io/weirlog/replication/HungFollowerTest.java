@@ -4,13 +4,13 @@ import static io.weirlog.replication.LoneFollower.progress;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.LeaderMessage;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A follower's disk hangs in a write, and its leader goes on.
 class HungFollowerTest {
@@ -26,10 +26,17 @@ class HungFollowerTest {
             var session = follower.accept(progress(0, 0));
             if (first > 0) {
                 follower.sendRecord(session, 0, 1);
-                await(() -> ((PartitionView.Following) follower.view()).highWatermark().value() == 1);
+                await(() -> ((PartitionView.Following) follower.view())
+                                .highWatermark()
+                                .value()
+                        == 1);
             }
             // The sync of that first batch must not be what the test takes for the hung write.
-            await(() -> ((PartitionView.Following) follower.view()).log().syncedOffset().value() == first);
+            await(() -> ((PartitionView.Following) follower.view())
+                            .log()
+                            .syncedOffset()
+                            .value()
+                    == first);
             follower.disk.silence(folder.resolve("a/orders-0"));
             follower.sendRecord(session, first, 0);
             follower.disk.awaitAsked();

@@ -237,7 +237,9 @@ public final class Broker implements MetadataListener {
                         standings),
                 Set.copyOf(partition.addingReplicas()),
                 new PartitionAssignment.Elections(
-                        Set.copyOf(partition.eligibleLeaderReplicas()), topicSettings.uncleanElection(), partition.cleanSince()),
+                        Set.copyOf(partition.eligibleLeaderReplicas()),
+                        topicSettings.uncleanElection(),
+                        partition.cleanSince()),
                 topicSettings.logConfig());
     }
 

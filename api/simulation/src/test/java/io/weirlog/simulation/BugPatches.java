@@ -1,10 +1,10 @@
 package io.weirlog.simulation;
 
-import io.weirlog.simulation.SimPlan.Loss;
 import io.weirlog.common.Durability;
 import io.weirlog.replication.core.Bug;
 import io.weirlog.simulation.SimPlan.Fault;
 import io.weirlog.simulation.SimPlan.LastFault;
+import io.weirlog.simulation.SimPlan.Loss;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -99,8 +99,7 @@ final class BugPatches {
                         "await",
                         "io.weirlog.replication.OldBehaviour",
                         "answerAtOnce"));
-            case SHORT_LOG_TRUSTED ->
-                List.of(new Patch.Returns("io.weirlog.replication.Shortfall", "mayServe", true));
+            case SHORT_LOG_TRUSTED -> List.of(new Patch.Returns("io.weirlog.replication.Shortfall", "mayServe", true));
             case OLDER_DIRECTORY_TRUSTED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.GenerationRules", "hasOlderCopy", false));
             case SNAPSHOT_TAKES_NOTHING_AWAY -> List.of(new Patch.Skip("io.weirlog.server.Broker", "letGo"));

@@ -39,7 +39,9 @@ final class SimDamage {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("damage");
-        this.isOn = seed >= FIRST_SEED && random.nextInt(3) == 0 && cluster.plan.loss().isEmpty();
+        this.isOn = seed >= FIRST_SEED
+                && random.nextInt(3) == 0
+                && cluster.plan.loss().isEmpty();
     }
 
     /// Stops a broker now and then, also in runs whose other faults stop none.

@@ -43,7 +43,8 @@ final class SimLastFault {
         // Without a leader, these are not taken for complete: a partition waits for the others.
         var doubtful = nodes.stream()
                 .filter(node -> (plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
-                        || cluster.damage.afflicts(node) || cluster.losses.afflicts(node))
+                        || cluster.damage.afflicts(node)
+                        || cluster.losses.afflicts(node))
                 .map(SimNode::id)
                 .toList();
         var underWay = metadata.underWay();

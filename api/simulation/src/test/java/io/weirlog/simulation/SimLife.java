@@ -1,9 +1,5 @@
 package io.weirlog.simulation;
 
-import io.weirlog.server.replication.MetadataGenerations;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.nio.file.Path;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
@@ -24,9 +20,11 @@ import io.weirlog.server.consume.ReadPort;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.group.CoordinatorPort;
+import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
 import io.weirlog.server.transaction.TransactionPort;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +33,8 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// One life of a broker's process: the parts that a node puts together in production, on the simulated ports.
@@ -321,7 +321,9 @@ final class SimLife {
         isrController.registered(registered);
         // Their commands would change the runs of recorded seeds.
         if (cluster.plan.loss().isPresent()) {
-            partitions().generations().begin(new MetadataGenerations(id(), registered, directoryIds(), client(), feed::image));
+            partitions()
+                    .generations()
+                    .begin(new MetadataGenerations(id(), registered, directoryIds(), client(), feed::image));
         }
         feed.subscribe(Objects.requireNonNull(broker));
         feed.subscribe(coordinators().listener());

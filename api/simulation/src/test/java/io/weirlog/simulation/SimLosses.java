@@ -79,9 +79,12 @@ final class SimLosses {
         for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
-                view(node, id).flatMap(SimLosses::log).ifPresent(log -> node.folders().stream()
-                        .filter(log.directory()::startsWith)
-                        .forEach(folder -> replicas.add(new Replica(id, folder, log.directory(), log.logEndOffset()))));
+                view(node, id)
+                        .flatMap(SimLosses::log)
+                        .ifPresent(log -> node.folders().stream()
+                                .filter(log.directory()::startsWith)
+                                .forEach(folder ->
+                                        replicas.add(new Replica(id, folder, log.directory(), log.logEndOffset()))));
             }
         }
         return replicas;
@@ -102,7 +105,9 @@ final class SimLosses {
     /// @return whether something was lost
     private boolean strike(Loss kind, Copy copy) throws IOException {
         var node = copy.node();
-        if (!node.isRunning() || copy.replicas().isEmpty() || !node.directories().equals(copy.directories())) {
+        if (!node.isRunning()
+                || copy.replicas().isEmpty()
+                || !node.directories().equals(copy.directories())) {
             return false;
         }
         end(node);
@@ -179,7 +184,8 @@ final class SimLosses {
             remove(disk, replica);
             done = Optional.of(directory + " is gone");
         } else if (kind == Loss.SHORT_SEGMENT) {
-            done = new StoredLog(disk, directory, random).shortenBefore(saved.get().value());
+            done = new StoredLog(disk, directory, random)
+                    .shortenBefore(saved.get().value());
         } else if (replica.end().isBefore(saved.get())) {
             replace(disk, replica, copy.disk());
             done = Optional.of(directory + " is back at offset " + replica.end());
@@ -221,8 +227,9 @@ final class SimLosses {
     private Stream<Harmed> outOfService(SimNode node) {
         return harmed.stream()
                 .filter(each -> each.node() == node)
-                .filter(each -> view(node, each.replica().id()).orElse(null) instanceof PartitionView.Failed(var message)
-                        && message.contains("damaged"));
+                .filter(each ->
+                        view(node, each.replica().id()).orElse(null) instanceof PartitionView.Failed(var message)
+                                && message.contains("damaged"));
     }
 
     /// What an operator does once this running broker is stopped. The last complete replica stays out of service, so

@@ -114,7 +114,9 @@ record SimPlan(
         var compacted = random.nextInt(4) == 0;
         var durability = random.nextInt(5) < 2 ? Durability.FSYNC : Durability.PAGE_CACHE;
         // Groups whose records may get lost have nothing to promise.
-        var groups = durability == Durability.FSYNC && !faults.contains(Fault.WIPE) && !loss.equals(Optional.of(Loss.OLDER_DISK));
+        var groups = durability == Durability.FSYNC
+                && !faults.contains(Fault.WIPE)
+                && !loss.equals(Optional.of(Loss.OLDER_DISK));
         return new SimPlan(
                 nodes,
                 1 + random.nextInt(2),

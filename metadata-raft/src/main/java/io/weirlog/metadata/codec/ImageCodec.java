@@ -123,7 +123,9 @@ final class ImageCodec {
                     record.getPartitionEpoch(),
                     Fields.brokers(record.getEligibleLeaderReplicasList()),
                     record.hasReassignment() ? Optional.of(image(record.getReassignment())) : Optional.empty(),
- record.hasCleanSinceEpoch() ? Optional.of(new LeaderEpoch(record.getCleanSinceEpoch())) : Optional.empty());
+                    record.hasCleanSinceEpoch()
+                            ? Optional.of(new LeaderEpoch(record.getCleanSinceEpoch()))
+                            : Optional.empty());
         } catch (InvariantViolation e) {
             throw new MalformedRecordException("a partition that contradicts itself", e);
         }

@@ -1,7 +1,7 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.metadata.PartitionImage;
 import io.weirlog.metadata.Reassignment;
 import io.weirlog.metadata.TopicImage;

@@ -18,7 +18,9 @@ class CleanSinceTest {
     }
 
     private void assertCleanSinceNow() {
-        assertEquals(Optional.of(cluster.partition().leaderEpoch()), cluster.partition().cleanSince());
+        assertEquals(
+                Optional.of(cluster.partition().leaderEpoch()),
+                cluster.partition().cleanSince());
     }
 
     @Test

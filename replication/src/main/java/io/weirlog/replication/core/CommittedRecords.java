@@ -1,8 +1,8 @@
 package io.weirlog.replication.core;
 
 import io.weirlog.common.LeaderEpoch;
-import java.util.Optional;
 import io.weirlog.common.Offset;
+import java.util.Optional;
 
 /// Decides whether a follower may give up records below its own watermark in one leader epoch (R12).
 ///
@@ -37,14 +37,19 @@ final class CommittedRecords {
             return true;
         }
         return !wasComplete
-                && (wasCompacted || losslessSince.filter(epoch -> hasRecordSince(epoch, highWatermark)).isEmpty());
+                && (wasCompacted
+                        || losslessSince
+                                .filter(epoch -> hasRecordSince(epoch, highWatermark))
+                                .isEmpty());
     }
 
     /// Whether a record before `end` is of this epoch or a later one.
     private boolean hasRecordSince(LeaderEpoch epoch, Offset end) {
         return log.earliestEpoch().filter(first -> !epoch.isAfter(first)).isPresent()
                 || (epoch.value() > 0
-                        && log.endOfEpoch(new LeaderEpoch(epoch.value() - 1)).endOffset().isBefore(end));
+                        && log.endOfEpoch(new LeaderEpoch(epoch.value() - 1))
+                                .endOffset()
+                                .isBefore(end));
     }
 
     /// A follower that has fallen behind its leader's compaction must copy the log again, from a sound leader too.

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.common.Durability;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
