@@ -10,6 +10,7 @@ import io.weirlog.metadata.core.RequestId;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicRef;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,12 +21,27 @@ import java.util.stream.Stream;
 /// A topic is created with the brokers that are in service at that moment. It gets its other replicas by ordinary
 /// reassignments, which controllers of every version decide alike.
 public final class InternalTopicRules {
-    /// The `delete.retention.ms` of `__offsets`. A coordinator replays every tombstone that is left. They only have to
-    /// outlast one replay, and a replica that misses dropped ones copies the log from its start.
-    public static final String OFFSETS_DELETE_RETENTION_MILLIS = "600000";
+    /// A coordinator replays its whole log, so segments are small and tombstones go soon. Tombstones only have to
+    /// outlast one replay: a replica that would miss one copies the log again.
+    public static final Compaction OF_OFFSETS = new Compaction(32 << 20, 600_000);
+    /// Each Write leaves a tombstone.
+    public static final Compaction OF_TRANSACTIONS = new Compaction(4 << 20, 60_000);
 
-    private static final int REPLICAS = 3;
-    private static final int MIN_IN_SYNC = 2;
+    /// Older versions created both topics with this size, and without `delete.retention.ms`.
+    private static final String FORMER_SEGMENT_BYTES = Integer.toString(32 << 20);
+
+    public static final int REPLICAS = 3;
+    public static final int MIN_IN_SYNC = 2;
+
+    public record Compaction(int segmentBytes, long deleteRetentionMillis) {
+        public Map<String, String> configs() {
+            return Map.of(
+                    TopicConfigs.SEGMENT_BYTES,
+                    Integer.toString(segmentBytes),
+                    TopicConfigs.DELETE_RETENTION_MS,
+                    Long.toString(deleteRetentionMillis));
+        }
+    }
 
     private InternalTopicRules() {}
 
@@ -61,18 +77,27 @@ public final class InternalTopicRules {
         if (!moves.isEmpty()) {
             return Optional.of(new MetadataCommand.AlterReassignments(request, moves, true));
         }
-        var missing = new TreeMap<String, String>();
+        var missing = new TreeMap<>(compactionUpgrade(topic));
         if (minInSync(topic) < MIN_IN_SYNC && isFullyInSync(topic)) {
             missing.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(MIN_IN_SYNC));
-        }
-        if (topic.name().equals(InternalTopics.OFFSETS)
-                && !topic.configs().containsKey(TopicConfigs.DELETE_RETENTION_MS)) {
-            missing.put(TopicConfigs.DELETE_RETENTION_MS, OFFSETS_DELETE_RETENTION_MILLIS);
         }
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new MetadataCommand.AlterTopicConfigs(
                         request, new TopicRef.ById(topic.id()), missing, Set.of()));
+    }
+
+    /// The configs that a topic of an older version lacks. An operator's values stay.
+    private static Map<String, String> compactionUpgrade(TopicImage topic) {
+        if (topic.configs().containsKey(TopicConfigs.DELETE_RETENTION_MS)) {
+            return Map.of();
+        }
+        var configs =
+                new TreeMap<>((topic.name().equals(InternalTopics.OFFSETS) ? OF_OFFSETS : OF_TRANSACTIONS).configs());
+        if (!FORMER_SEGMENT_BYTES.equals(topic.configs().get(TopicConfigs.SEGMENT_BYTES))) {
+            configs.remove(TopicConfigs.SEGMENT_BYTES);
+        }
+        return configs;
     }
 
     /// An operator who lowers `min.insync.replicas` during an outage keeps the lower value until the outage is over.

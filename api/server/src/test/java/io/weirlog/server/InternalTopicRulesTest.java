@@ -124,5 +124,9 @@ class InternalTopicRulesTest {
     void aTopicOfAnOlderVersionGetsAShortRetentionOfTombstones() {
         register(1, "a", false);
         assertEquals(Map.of("delete.retention.ms", "600000"), set(topic(1, 1, Map.of("min.insync.replicas", "1"))));
+        var former = topic(1, 1, Map.of("segment.bytes", "33554432"));
+        var transactions =
+                new TopicImage(InternalTopics.TRANSACTIONS, former.id(), former.partitions(), former.configs());
+        assertEquals(Map.of("delete.retention.ms", "60000", "segment.bytes", "4194304"), set(transactions));
     }
 }

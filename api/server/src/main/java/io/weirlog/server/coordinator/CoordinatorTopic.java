@@ -6,6 +6,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.core.MetadataCommand;
 import io.weirlog.metadata.core.RequestId;
+import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -18,15 +19,8 @@ import java.util.zip.CRC32C;
 ///
 /// @param name one of [io.weirlog.server.InternalTopics]: clients do not write to them
 /// @param partitions that it is made with
-/// @param segmentBytes a coordinator reads all of its partition when it begins: small segments are compacted soon
-/// @param configs that this kind needs besides
-public record CoordinatorTopic(String name, int partitions, int segmentBytes, Map<String, String> configs) {
-    private static final int REPLICATION_FACTOR_MAX = 3;
-
-    public CoordinatorTopic(String name, int partitions, int segmentBytes) {
-        this(name, partitions, segmentBytes, Map.of());
-    }
-
+/// @param configs that this kind needs besides compaction and `min.insync.replicas`
+public record CoordinatorTopic(String name, int partitions, Map<String, String> configs) {
     public Optional<TopicImage> in(MetadataImage image) {
         // One that a client made before the name was reserved is not ours.
         return image.topic(name)
@@ -43,18 +37,19 @@ public record CoordinatorTopic(String name, int partitions, int segmentBytes, Ma
                 topic.id(), (int) (crc.getValue() % topic.partitions().size()));
     }
 
-    /// Makes it with as many replicas as there are brokers, at most three. A write needs two of three.
+    /// Makes it with as many replicas as there are brokers, at most three. [InternalTopicRules] adds the others later.
     ///
     /// @param inServiceOnly whether to do without the brokers that are down: they can be given no replicas
     MetadataCommand creation(MetadataImage image, boolean inServiceOnly) {
         var brokers = image.brokers().stream()
                 .filter(broker -> !inServiceOnly || !broker.fenced())
                 .count();
-        var replicas = Math.clamp(brokers, 1, REPLICATION_FACTOR_MAX);
+        var replicas = Math.clamp(brokers, 1, InternalTopicRules.REPLICAS);
         var all = new TreeMap<>(Map.of(
-                "cleanup.policy", "compact",
-                "segment.bytes", Integer.toString(segmentBytes),
-                "min.insync.replicas", Integer.toString(replicas > 2 ? 2 : 1)));
+                "cleanup.policy",
+                "compact",
+                "min.insync.replicas",
+                Integer.toString(replicas < InternalTopicRules.REPLICAS ? 1 : InternalTopicRules.MIN_IN_SYNC)));
         all.putAll(configs);
         return new MetadataCommand.CreateTopic(
                 new RequestId(UUID.randomUUID()), name, new TopicId(UUID.randomUUID()), partitions, replicas, all);

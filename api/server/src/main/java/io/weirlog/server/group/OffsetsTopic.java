@@ -3,12 +3,10 @@ package io.weirlog.server.group;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.group.core.GroupId;
-import java.util.Map;
 import java.util.Optional;
 
 /// `__offsets`, the internal topic that keeps all groups: compacted, each group in one partition, whose leader is its
@@ -16,11 +14,7 @@ import java.util.Optional;
 public final class OffsetsTopic {
     public static final String NAME = InternalTopics.OFFSETS;
 
-    static final CoordinatorTopic TOPIC = new CoordinatorTopic(
-            NAME,
-            16,
-            32 << 20,
-            Map.of(TopicConfigs.DELETE_RETENTION_MS, InternalTopicRules.OFFSETS_DELETE_RETENTION_MILLIS));
+    static final CoordinatorTopic TOPIC = new CoordinatorTopic(NAME, 16, InternalTopicRules.OF_OFFSETS.configs());
 
     private OffsetsTopic() {}
 

@@ -21,13 +21,11 @@ import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /// This broker's part in transactions: the coordinators of those whose partition of `__transactions` it leads, the
 /// markers that end them, and the way to all others.
 public final class Transactions implements AutoCloseable {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
-    private static final long UPGRADE_CHECK_SECONDS = 10;
 
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("weirlog-transactions-timer").factory());
@@ -70,12 +68,6 @@ public final class Transactions implements AutoCloseable {
                         executor,
                         timers,
                         DECOMPRESSED_BYTES_MAX));
-        var upgrade = new TopicUpgrade(metadata);
-        var _ = timers.scheduleWithFixedDelay(
-                () -> TransactionsTopic.in(topics.image()).ifPresent(upgrade::attempt),
-                UPGRADE_CHECK_SECONDS,
-                UPGRADE_CHECK_SECONDS,
-                TimeUnit.SECONDS);
         var creation = new TopicCreation(TransactionsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.TRANSACTIONS, executor);
         this.listing = new TransactionListing(topics, coordinators, relay);

@@ -12,6 +12,7 @@ import io.weirlog.server.coordinator.Counters.Reply;
 import io.weirlog.server.coordinator.Counters.Request;
 import io.weirlog.server.coordinator.Counters.Total;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +33,7 @@ class CoordinatorsTest {
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         broker = new LoneBroker(folder);
-        counters = broker.coordinate(new Counters(new CoordinatorTopic(TOPIC, 3, 1 << 20)));
+        counters = broker.coordinate(new Counters(new CoordinatorTopic(TOPIC, 3, Map.of())));
         broker.create(TOPIC, 3);
     }
 
@@ -137,7 +138,7 @@ class CoordinatorsTest {
 
     @Test
     void kindsOnOneBrokerDoNotMeet() {
-        var others = broker.coordinate(new Counters(new CoordinatorTopic("__others", 1, 1 << 20)));
+        var others = broker.coordinate(new Counters(new CoordinatorTopic("__others", 1, Map.of())));
         assertEquals(NOBODY, once(others, "a", new Add("a", 100)), "its topic is not there");
         broker.create("__others", 1);
         assertEquals(told(new Total(100)), ask(others, "a", new Add("a", 100)));

@@ -25,6 +25,7 @@ import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.OffsetCommit;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -162,7 +163,7 @@ class LocalGroupsTest {
 
     @Test
     void groupsLiveBesideAnotherKind() {
-        var counters = broker.coordinate(new Counters(new CoordinatorTopic("__counters", 1, 1 << 20)));
+        var counters = broker.coordinate(new Counters(new CoordinatorTopic("__counters", 1, Map.of())));
         broker.create("__counters", 1);
         broker.create(OffsetsTopic.NAME, 4);
         assertEquals(DONE, commit("readers", 7));
