@@ -62,6 +62,7 @@ final class SomeFindings {
                 new ClusterFinding.OpenFilesNearLimit(BROKER, 9, 10),
                 new ClusterFinding.HeapNearlyFull(BROKER, 9, 10),
                 new ClusterFinding.CompactionFails(BROKER, 1),
+                new ClusterFinding.ScrubOverdue(BROKER, "/data", 15),
                 new ClusterFinding.PeersRefused(BROKER, Map.of("batches", 1L)),
                 new ClusterFinding.Restarts(BROKER, 4, Optional.empty()),
                 new ClusterFinding.VersionsDiffer(Map.of("1", List.of(BROKER), "2", List.of(BROKER))),

@@ -56,6 +56,8 @@ public sealed interface ClusterFinding extends Finding {
     /// @param logs that are not compacted, since that failed
     record CompactionFails(BrokerId broker, int logs) implements ClusterFinding {}
 
+    record ScrubOverdue(BrokerId broker, String directory, long days) implements ClusterFinding {}
+
     /// @param inputs what it got from other brokers that makes no sense: how often since its start, by kind
     record PeersRefused(BrokerId broker, Map<String, Long> inputs) implements ClusterFinding {}
 

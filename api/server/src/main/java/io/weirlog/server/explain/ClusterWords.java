@@ -100,6 +100,14 @@ final class ClusterWords {
                         "Raise -Xmx, or give it fewer of them. `jcmd PID GC.class_histogram` shows what fills it.",
                         List.of(),
                         about(broker));
+            case ClusterFinding.ScrubOverdue(var broker, var directory, var days) ->
+                new Telling(
+                        FindingKind.FINDING_KIND_SCRUB_OVERDUE,
+                        "broker " + broker + " has not scrubbed all of " + directory + " for " + days + " days",
+                        "the scrubber is too slow for that much data, or the disk has failed",
+                        "Raise scrub.bytes.per.second.",
+                        List.of(),
+                        about(broker, directory));
             case ClusterFinding.CompactionFails(var broker, var logs) ->
                 new Telling(
                         FindingKind.FINDING_KIND_COMPACTION_FAILS,

@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.internal.BrokerReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ final class VitalCauses {
     private static final double HOURS_MIN = 24;
     private static final double FILES_MAX = 0.8;
     private static final double HEAP_MAX = 0.85;
+    private static final Duration SCRUB_AGE_MAX = Duration.ofDays(14);
     private static final int RESTARTS_MIN = 3;
 
     private VitalCauses() {}
@@ -37,6 +39,12 @@ final class VitalCauses {
         if (vitals.uncleanableLogs() > 0) {
             findings.add(new ClusterFinding.CompactionFails(broker, vitals.uncleanableLogs()));
         }
+        new TreeMap<>(vitals.scrubAges()).forEach((directory, seconds) -> {
+            if (seconds > SCRUB_AGE_MAX.toSeconds()) {
+                findings.add(new ClusterFinding.ScrubOverdue(
+                        broker, directory, Duration.ofSeconds(seconds).toDays()));
+            }
+        });
         if (!vitals.refusedInputs().isEmpty()) {
             findings.add(new ClusterFinding.PeersRefused(broker, vitals.refusedInputs()));
         }

@@ -43,7 +43,19 @@ final class OwnVitals {
                 partitions.cleanerStats().uncleanableLogs(),
                 refused(),
                 rooms(),
-                lateDirectories());
+                lateDirectories(),
+                scrubAges());
+    }
+
+    private Map<String, Long> scrubAges() {
+        var ages = new HashMap<String, Long>();
+        for (var gauge : registry.find("weirlog.scrub.age.seconds").gauges()) {
+            var directory = gauge.getId().getTag("directory");
+            if (directory != null) {
+                ages.put(directory, (long) gauge.value());
+            }
+        }
+        return ages;
     }
 
     private Map<String, Long> lateDirectories() {

@@ -11,6 +11,7 @@ import java.util.Map;
 /// @param refusedInputs what other brokers sent that makes no sense: how often since the start, by kind, of those that
 ///     came lately
 /// @param lateDirectories whose disk counts as failed for now, with the longest wait lately in milliseconds
+/// @param scrubAges the seconds since the scrubber last read each data directory whole
 public record Vitals(
         long openFiles,
         long openFilesMax,
@@ -19,7 +20,8 @@ public record Vitals(
         int uncleanableLogs,
         Map<String, Long> refusedInputs,
         List<Room> rooms,
-        Map<String, Long> lateDirectories) {
+        Map<String, Long> lateDirectories,
+        Map<String, Long> scrubAges) {
     public static final Vitals UNKNOWN = of(BrokerVitals.getDefaultInstance());
 
     /// @param hoursToFull infinite if the disk does not fill
@@ -49,6 +51,7 @@ public record Vitals(
         refusedInputs = Map.copyOf(refusedInputs);
         rooms = List.copyOf(rooms);
         lateDirectories = Map.copyOf(lateDirectories);
+        scrubAges = Map.copyOf(scrubAges);
     }
 
     static Vitals of(BrokerVitals message) {
@@ -68,7 +71,8 @@ public record Vitals(
                                 room.getLargestTopicsMap(),
                                 room.getStrayBytes()))
                         .toList(),
-                message.getLateDirectoriesMap());
+                message.getLateDirectoriesMap(),
+                message.getScrubAgesMap());
     }
 
     BrokerVitals message() {
@@ -79,7 +83,8 @@ public record Vitals(
                 .setLiveBytesMax(liveBytesMax)
                 .setUncleanableLogs(uncleanableLogs)
                 .putAllRefusedInputs(refusedInputs)
-                .putAllLateDirectories(lateDirectories);
+                .putAllLateDirectories(lateDirectories)
+                .putAllScrubAges(scrubAges);
         rooms.forEach(room -> message.addRoomsBuilder()
                 .setDirectory(room.directory())
                 .setUsableBytes(room.usableBytes())

@@ -89,7 +89,7 @@ class FaultsTest {
 
     @Test
     void aDiskHangs() {
-        scene.with(new Vitals(0, 0, 0, 0, 0, Map.of(), List.of(), Map.of("/data/a", 4_200L)))
+        scene.with(new Vitals(0, 0, 0, 0, 0, Map.of(), List.of(), Map.of("/data/a", 4_200L), Map.of()))
                 .says(TWO, WELL);
         var told = Words.of(Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER)
                 .findings()
@@ -260,7 +260,8 @@ class FaultsTest {
                                 "/data/a", 9 * gib, 100 * gib, Double.POSITIVE_INFINITY, Map.of("orders", 40 * gib), 0),
                         new Vitals.Room("/data/b", 50 * gib, 100 * gib, 23, Map.of(), 0),
                         new Vitals.Room("/data/c", 50 * gib, 100 * gib, 25, Map.of(), 0)),
-                Map.of());
+                Map.of(),
+                Map.of("/data/a", 14 * 86_400L, "/data/b", 14 * 86_400L + 1));
         scene.with(vitals).says(TWO, WELL);
         var told = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER).findings().stream()
                 .map(Words::of)
@@ -272,6 +273,7 @@ class FaultsTest {
                         FindingKind.FINDING_KIND_OPEN_FILES_NEAR_LIMIT,
                         FindingKind.FINDING_KIND_HEAP_NEARLY_FULL,
                         FindingKind.FINDING_KIND_COMPACTION_FAILS,
+                        FindingKind.FINDING_KIND_SCRUB_OVERDUE,
                         FindingKind.FINDING_KIND_PEERS_REFUSED),
                 told.stream().map(Telling::kind).toList());
         assertSays("9.0 GiB of 100.0 GiB left", told.getFirst().what());
