@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// the log ends below its saved watermark, or the directory's generation is below the recorded one.
 final class SimLosses {
     /// The longest time for which the other brokers stay away.
-    private static final int AWAY_MICROS_MAX = 2_500_000;
+    private static final int AWAY_MICROS_MAX = 3_500_000;
 
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -131,18 +131,17 @@ final class SimLosses {
         }
     }
 
+    /// Most often it returns once all are fenced: otherwise it merely drops out of the in-sync sets.
     private void returnFirst(SimNode first) {
-        for (var other : cluster.nodes()) {
-            if (other != first) {
-                other.stayAway(true);
-                end(other);
-                world.after(AWAY_MICROS_MAX - random.nextInt(1_000_000), () -> {
-                    other.stayAway(false);
-                    startIfDown(other);
-                });
-            }
+        var firstMicros = random.nextInt(4) == 0 ? 50_000 : cluster.plan.sessionMillis() * 1000 + 400_000;
+        for (var node : cluster.nodes()) {
+            node.stayAway(true);
+            end(node);
+            world.after(node == first ? firstMicros : firstMicros + 100_000 + random.nextInt(1_000_000), () -> {
+                node.stayAway(false);
+                startIfDown(node);
+            });
         }
-        world.after(50_000, () -> startIfDown(first));
     }
 
     private static void startIfDown(SimNode node) {
