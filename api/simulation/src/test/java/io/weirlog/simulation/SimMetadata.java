@@ -96,7 +96,8 @@ final class SimMetadata {
         return apply(command);
     }
 
-    /// How often anybody has wanted something.
+    /// How often anybody has wanted something. Generations do not count: they follow any write, also that of a
+    /// coordinator whose transaction times out.
     long proposals() {
         return proposals;
     }
@@ -105,8 +106,8 @@ final class SimMetadata {
         return proposalsInSecondMax;
     }
 
-    private void count() {
-        proposals++;
+    private void count(MetadataCommand command) {
+        proposals += command instanceof MetadataCommand.RecordGeneration ? 0 : 1;
         var now = world.nowMicros() / 1_000_000;
         proposalsInSecond = now == second ? proposalsInSecond + 1 : 1;
         second = now;
@@ -114,7 +115,7 @@ final class SimMetadata {
     }
 
     void propose(MetadataCommand command, Consumer<Outcome> answer) {
-        count();
+        count(command);
         var there = 500 + random.nextInt(5_000);
         var back = 200 + random.nextInt(3_000);
         var fate = lossy || isAway() ? random.nextInt(6) : 5;
