@@ -61,7 +61,7 @@
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <older-kafka.version>3.9.2</older-kafka.version>
     <!-- For programs that bring it along. -->
     <log4j.version>2.25.4</log4j.version>

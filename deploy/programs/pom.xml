@@ -14,6 +14,11 @@
   <name>Weirlog :: deploy :: programs</name>
   <description>Lays out what programs for Kafka need, for the tests of deploy that run them against Weirlog.</description>
 
+  <properties>
+    <!-- Maven Central has no connect-file of 4.4.0. These programs bring their own clients. -->
+    <kafka.version>4.3.1</kafka.version>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><scope>runtime</scope></dependency>

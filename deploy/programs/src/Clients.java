@@ -17,7 +17,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /// A program over Kafka's Java clients, of any version from 3.9 on: makes a topic, writes numbers to it, and reads them
 /// back in a group, in two sittings. Arguments: `bootstrap.servers`, the topic, how many, and a `group.protocol`.
@@ -45,7 +44,7 @@ public final class Clients {
             clients.read(count, 2 * count);
             clients.cleanUp(admin, 2 * count);
         }
-        System.out.println(2 * count + " records read once by " + AppInfoParser.getVersion());
+        System.out.println(2 * count + " records read once by " + ClientVersion.get());
     }
 
     private void create(Admin admin) throws Exception {

@@ -10,7 +10,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /// A program over Kafka's Java clients, of any version from 3.9 on: a member of a group that takes numbers from one
 /// topic and writes each to another, in transactions that have the group's offsets in them (KIP-447). It runs until it
@@ -26,7 +25,7 @@ public final class Transfers {
     }
 
     public static void main(String[] args) {
-        System.out.println("clients " + AppInfoParser.getVersion());
+        System.out.println("clients " + ClientVersion.get());
         var transfers = new Transfers(args);
         while (true) {
             try {

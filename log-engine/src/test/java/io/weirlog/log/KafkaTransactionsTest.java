@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AbortedTxn;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
@@ -117,8 +117,16 @@ class KafkaTransactionsTest {
     void weReadKafkas() throws Exception {
         var file = directory.resolve("00000000000000000000.txnindex");
         try (var index = new org.apache.kafka.storage.internals.log.TransactionIndex(0, file.toFile())) {
-            index.append(new AbortedTxn(7, 3, 9, 5));
-            index.append(new AbortedTxn(8, 5, 12, 13));
+            index.append(new AbortedTxn()
+                    .setProducerId(7)
+                    .setFirstOffset(3)
+                    .setLastOffset(9)
+                    .setLastStableOffset(5));
+            index.append(new AbortedTxn()
+                    .setProducerId(8)
+                    .setFirstOffset(5)
+                    .setLastOffset(12)
+                    .setLastStableOffset(13));
             index.flush();
         }
         assertEquals(

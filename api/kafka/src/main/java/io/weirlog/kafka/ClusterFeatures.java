@@ -7,8 +7,8 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureK
 
 /// The features of Kafka (KIP-584) that every cluster has. [TransactionApis] announces that of transactions.
 final class ClusterFeatures {
-    /// Tools derive the broker's version from this level. It stands for Kafka 4.3, whose protocol the port speaks.
-    private static final short METADATA_VERSION = 30;
+    /// Tools derive the broker's version from this level. It stands for Kafka 4.4, whose protocol the port speaks.
+    private static final short METADATA_VERSION = 33;
 
     private ClusterFeatures() {}
 

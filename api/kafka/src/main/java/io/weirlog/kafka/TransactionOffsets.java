@@ -127,7 +127,7 @@ final class TransactionOffsets {
             GroupRequest.Transaction transaction) {
         var group = new GroupId(request.groupId());
         var member = new MemberId(request.memberId());
-        var epoch = request.generationId();
+        var epoch = request.generationIdOrMemberEpoch();
         var by = CommitRequests.committer(member, epoch, request.groupInstanceId());
         return groups.ask(new ClassicRequest.Commit(group, by, offsets, Optional.of(transaction)))
                 .exceptionallyCompose(failure -> {

@@ -33,7 +33,7 @@ class ApiVersionsTest {
     @Test
     void tellsTheVersionsInEachOfItsOwn() throws IOException {
         try (var client = port.connect()) {
-            for (var version : ApiKeys.API_VERSIONS.allVersions()) {
+            for (int version = 0; version <= OWN.maxVersion(); version++) {
                 var answer = (ApiVersionsResponse) client.ask(ApiKeys.API_VERSIONS, version, request());
                 assertEquals(Errors.NONE.code(), answer.data().errorCode());
                 assertEquals(OWN, answer.apiVersion(ApiKeys.API_VERSIONS.id));

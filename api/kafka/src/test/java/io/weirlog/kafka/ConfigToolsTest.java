@@ -236,7 +236,7 @@ class ConfigToolsTest {
         features.finalizedFeatures().forEach((name, range) -> levels.put(name, (int) range.maxVersionLevel()));
         assertEquals(
                 Map.of(
-                        "metadata.version", 30,
+                        "metadata.version", 33,
                         "group.version", 1,
                         "transaction.version", 2,
                         "eligible.leader.replicas.version", 1),

@@ -186,7 +186,7 @@ class GroupRulesTest {
 
     private Errors commit(
             TxnOffsetCommitRequestData request, int generation, String member, @Nullable String instance) {
-        request.setGenerationId(generation).setMemberId(member).setGroupInstanceId(instance);
+        request.setGenerationIdOrMemberEpoch(generation).setMemberId(member).setGroupInstanceId(instance);
         return error(ask(ApiKeys.TXN_OFFSET_COMMIT, 5, request));
     }
 

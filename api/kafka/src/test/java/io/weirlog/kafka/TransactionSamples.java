@@ -109,9 +109,10 @@ final class TransactionSamples {
                                 .setCommitted(true);
                     case DESCRIBE_PRODUCERS ->
                         new DescribeProducersRequestData()
-                                .setTopics(List.of(new DescribeProducersRequestData.TopicRequest()
-                                        .setName(Samples.TOPIC)
-                                        .setPartitionIndexes(List.of(0, 1))));
+                                .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                                        List.of(new DescribeProducersRequestData.TopicRequest()
+                                                .setName(Samples.TOPIC)
+                                                .setPartitionIndexes(List.of(0, 1)))));
                     case DESCRIBE_TRANSACTIONS ->
                         new DescribeTransactionsRequestData().setTransactionalIds(List.of(ID));
                     case LIST_TRANSACTIONS -> new ListTransactionsRequestData();

@@ -70,7 +70,7 @@ public final class LogBench implements Callable<Integer> {
     }
 
     private static String kafkaVersion() {
-        return org.apache.kafka.common.utils.AppInfoParser.getVersion();
+        return org.apache.kafka.common.utils.internals.AppInfoParser.getVersion();
     }
 
     private static Stream<String> rows(Runs runs, Case one) {

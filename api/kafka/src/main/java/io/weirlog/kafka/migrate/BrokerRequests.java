@@ -13,8 +13,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
 
 /// Sends single requests to Kafka's brokers, for answers that Kafka's clients do not pass on as they are.
 final class BrokerRequests implements AutoCloseable {
@@ -28,6 +28,7 @@ final class BrokerRequests implements AutoCloseable {
         this.timeoutMillis = config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
         this.network = ClientUtils.createNetworkClient(
                 config,
+                config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG),
                 config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
                 metrics,
                 "migrate",
