@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A segment that compaction writes, with its indexes, under names that say that it is not finished.
+/// A segment that compaction or a repair writes, with its indexes, under names that say that it is not finished.
 final class CleanedSegment implements AutoCloseable {
     private static final int WRITE_BYTES = 1 << 20;
 
@@ -88,6 +88,17 @@ final class CleanedSegment implements AutoCloseable {
         segment.sync();
         // The names too, before the one that says that the segment counts.
         context.storage().syncDirectory(context.directory());
+    }
+
+    /// Deletes the files of one that is not installed. What remains of them is deleted when the log is opened.
+    static void discard(LogContext context, long baseOffset) {
+        for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {
+            try {
+                context.storage().delete(context.cleaned().segmentFile(baseOffset, suffix));
+            } catch (IOException e) {
+                return;
+            }
+        }
     }
 
     @Override

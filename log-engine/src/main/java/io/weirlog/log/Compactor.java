@@ -159,7 +159,7 @@ final class Compactor {
             return finished;
         } finally {
             if (!finished) {
-                discard(group.getFirst().baseOffset());
+                CleanedSegment.discard(context, group.getFirst().baseOffset());
             }
         }
     }
@@ -185,16 +185,5 @@ final class Compactor {
     private void took(long bytes) throws InterruptedException {
         bytesRead += bytes;
         pace.took(bytes);
-    }
-
-    /// What remains of it is deleted when the log is opened.
-    private void discard(long baseOffset) {
-        for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {
-            try {
-                context.storage().delete(context.cleaned().segmentFile(baseOffset, suffix));
-            } catch (IOException e) {
-                return;
-            }
-        }
     }
 }

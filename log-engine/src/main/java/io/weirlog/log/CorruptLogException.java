@@ -7,6 +7,11 @@ public final class CorruptLogException extends DamagedLogException {
     private static final long serialVersionUID = 1;
 
     public CorruptLogException(Path file, long position, String problem) {
-        super(file + " is damaged at byte " + position + ": " + problem, null);
+        super(String.valueOf(file.getFileName()), file + " is damaged at byte " + position + ": " + problem, null);
+    }
+
+    /// For offsets that are known to be damaged.
+    CorruptLogException(Path file, OffsetRange marked) {
+        super("", file + " is damaged at the offsets " + marked, null);
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -28,6 +29,8 @@ public final class LogCompaction {
     private volatile long firstDirtyOffset;
 
     private final AtomicInteger truncations = new AtomicInteger();
+    /// Whether a cleaning or a repair is writing segments.
+    private final AtomicBoolean rewriting = new AtomicBoolean();
     /// By the thread that cleans, and only one does.
     private volatile DeleteOrder.Late lateDeletes = DeleteOrder.Late.UNKNOWN;
 
@@ -56,13 +59,37 @@ public final class LogCompaction {
         return deletes;
     }
 
+    AtomicBoolean rewriting() {
+        return rewriting;
+    }
+
+    SegmentSwap swap() {
+        return swap;
+    }
+
+    long firstDirtyOffset() {
+        return firstDirtyOffset;
+    }
+
+    /// See [RepairTarget#markDirtyFrom].
+    void markDirtyFrom(long offset) throws IOException {
+        if (offset < firstDirtyOffset) {
+            note(offset);
+        }
+    }
+
     /// How much there is to clean.
     ///
     /// @param cleanPointMax the end of what will never be truncated, the high watermark; nothing from the
     ///     first open transaction on is cleaned either (C2)
     public CompactionNeed need(Offset cleanPointMax, long nowMillis) throws IOException {
         state.checkOpen();
-        return need(state.view(), cleanPointMax, nowMillis);
+        try {
+            return need(state.view(), cleanPointMax, nowMillis);
+        } catch (DamagedLogException e) {
+            context.damage().report(e);
+            throw e;
+        }
     }
 
     private CompactionNeed need(LogView view, Offset cleanPointMax, long nowMillis) throws IOException {
@@ -134,6 +161,22 @@ public final class LogCompaction {
     /// @throws CorruptLogException if there is no good batch where one must be
     /// @throws InterruptedException if the pace says so
     public CleaningOutcome clean(
+            OwnerThread owner, CompactionMemory memory, CleaningPace pace, Offset cleanPointMax, long nowMillis)
+            throws IOException, InterruptedException {
+        if (!rewriting.compareAndSet(false, true)) {
+            return new CleaningOutcome.Overtaken();
+        }
+        try {
+            return cleanAlone(owner, memory, pace, cleanPointMax, nowMillis);
+        } catch (DamagedLogException e) {
+            context.damage().report(e);
+            throw e;
+        } finally {
+            rewriting.set(false);
+        }
+    }
+
+    private CleaningOutcome cleanAlone(
             OwnerThread owner, CompactionMemory memory, CleaningPace pace, Offset cleanPointMax, long nowMillis)
             throws IOException, InterruptedException {
         var truncationsBefore = truncations.get();

@@ -11,6 +11,7 @@ final class LogContext {
     private final Path directory;
     private final PartitionIdentity identity;
     private final DelayedTasks later;
+    private final DamageReports damage = new DamageReports();
     /// Changed by the owner thread; readers of the log see it, too.
     private volatile LogConfig config;
     /// What the names of segments' files end in: nothing, or [LogFileNames#CLEANED] for those that are to take the
@@ -56,6 +57,10 @@ final class LogContext {
 
     DelayedTasks later() {
         return later;
+    }
+
+    DamageReports damage() {
+        return damage;
     }
 
     LogConfig config() {

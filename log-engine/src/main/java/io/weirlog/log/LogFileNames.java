@@ -36,6 +36,9 @@ final class LogFileNames {
     /// See [TransactionChecksums]. The same holds of it.
     static final String TRANSACTION_CHECKSUMS = SYNCED_OFFSET + DELETED;
 
+    /// See [RepairPatch]. Worthless after a crash; its name makes every version delete it as a left-over.
+    static final String REPAIR_PATCH = METADATA + CLEANED;
+
     private static final int DIGITS = 20;
 
     private static final Pattern SEGMENT_FILE =

@@ -25,11 +25,12 @@ final class LogReader {
 
     ReadResult read(Offset from, int maxBytes, Offset upTo) throws IOException {
         while (true) {
+            var marks = state.marks().ranges();
             var view = state.view();
             if (isOutside(view, from)) {
                 return outOfRange(view);
             }
-            var result = readView(view, from.value(), maxBytes, Math.min(upTo.value(), view.logEndOffset()));
+            var result = readView(view, marks, from.value(), maxBytes, Math.min(upTo.value(), view.logEndOffset()));
             if (result.isPresent()) {
                 return new ReadResult.Slice(result.get());
             }
@@ -61,12 +62,13 @@ final class LogReader {
     /// not committed yet, must not make its records look committed (KAFKA-9807).
     CommittedRead readCommitted(Offset from, int maxBytes, Offset highWatermark) throws IOException {
         while (true) {
+            var marks = state.marks().ranges();
             var view = state.view();
             var stable = new Offset(view.lastStableOffset(highWatermark.value()));
             if (isOutside(view, from)) {
                 return new CommittedRead(outOfRange(view), stable, List.of());
             }
-            var slice = readView(view, from.value(), maxBytes, Math.min(stable.value(), view.logEndOffset()));
+            var slice = readView(view, marks, from.value(), maxBytes, Math.min(stable.value(), view.logEndOffset()));
             var aborted = slice.isPresent() ? abortedIn(view, slice.get()) : Optional.<List<AbortedTransaction>>empty();
             if (aborted.isPresent()) {
                 return new CommittedRead(new ReadResult.Slice(slice.get()), stable, aborted.get());
@@ -103,7 +105,9 @@ final class LogReader {
     }
 
     /// Empty if a segment of this view is gone.
-    private Optional<LogSlice> readView(LogView view, long from, int maxBytes, long upTo) throws IOException {
+    private Optional<LogSlice> readView(LogView view, List<OffsetRange> marks, long from, int maxBytes, long end)
+            throws IOException {
+        var upTo = DamageMarks.limit(marks, view, from, end);
         if (from >= upTo) {
             return Optional.of(LogSlice.empty(from));
         }
@@ -140,8 +144,7 @@ final class LogReader {
     /// A transaction's entry is in the segment of its marker, which may come long after `to`; but not before `from`.
     ///
     /// @return false if a segment of this view is gone
-    private static boolean collectAborted(LogView view, long from, long to, List<AbortedTransaction> found)
-            throws IOException {
+    static boolean collectAborted(LogView view, long from, long to, List<AbortedTransaction> found) throws IOException {
         for (var index = view.segmentIndexOf(from); index < view.segmentCount(); index++) {
             var segment = view.segment(index);
             if (segment.isKnownToAbortNothing()) {

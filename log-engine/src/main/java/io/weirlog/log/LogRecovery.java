@@ -232,7 +232,9 @@ final class LogRecovery {
     }
 
     /// What was durable at least. Without a trustworthy note the segments before the last are taken for it.
-    private long syncedEnd(List<Long> bases, Optional<CleanShutdownMarker.End> marker) throws IOException {
+    static long syncedEnd(LogContext context, List<Long> bases, Optional<CleanShutdownMarker.End> marker)
+            throws IOException {
+        var storage = context.storage();
         if (marker.isPresent()) {
             return marker.get().offset();
         }
@@ -246,7 +248,7 @@ final class LogRecovery {
     private Recovered scan(
             List<Long> bases, Optional<CleanShutdownMarker.End> marker, Optional<EpochHistory> knownEpochs)
             throws IOException {
-        var syncedEnd = syncedEnd(bases, marker);
+        var syncedEnd = syncedEnd(context, bases, marker);
         // Without the file of epochs every batch has to be asked for its own.
         var first = knownEpochs.isEmpty() ? 0 : segmentOf(bases, syncedEnd);
         var segments = segmentsBefore(bases, first);

@@ -76,6 +76,7 @@ final class LogRetention {
         try {
             return latestTimestamp(view, segment);
         } catch (DamagedLogException e) {
+            context.damage().report(e);
             var damaged = view.segment(segment);
             if (reportedBaseOffsets.add(damaged.baseOffset())) {
                 LOG.error("{}; retention goes by the time of the file", e.getMessage());
@@ -113,6 +114,7 @@ final class LogRetention {
                     producers.repairTransactionIndex(view, i);
                 }
             } catch (DamagedLogException e) {
+                context.damage().report(e);
                 LOG.error("{}: no index can be made", view.segment(i).file(), e);
             } catch (IOException e) {
                 throw state.failed(e);

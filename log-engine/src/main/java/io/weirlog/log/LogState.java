@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class LogState {
     private final PartitionIdentity identity;
     private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+    private final DamageMarks marks = new DamageMarks();
     private volatile boolean syncFailed;
 
     /// Written by the owner only.
@@ -22,6 +23,10 @@ final class LogState {
 
     LogView view() {
         return view;
+    }
+
+    DamageMarks marks() {
+        return marks;
     }
 
     void publish(LogView next) {

@@ -19,6 +19,23 @@ public record OffsetRange(Offset from, Offset to) {
         return of(offset.value(), offset.value() + 1);
     }
 
+    public boolean contains(Offset offset) {
+        return !offset.isBefore(from) && offset.isBefore(to);
+    }
+
+    public boolean overlaps(OffsetRange other) {
+        return from.isBefore(other.to) && other.from.isBefore(to);
+    }
+
+    public boolean encloses(OffsetRange other) {
+        return !other.from.isBefore(from) && !other.to.isAfter(to);
+    }
+
+    /// The smallest range that encloses both.
+    public OffsetRange span(OffsetRange other) {
+        return of(Math.min(from.value(), other.from.value()), Math.max(to.value(), other.to.value()));
+    }
+
     @Override
     public String toString() {
         return from.value() + " to " + (to.value() - 1);

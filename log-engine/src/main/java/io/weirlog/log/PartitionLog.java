@@ -32,6 +32,7 @@ public final class PartitionLog implements AutoCloseable {
     private final LogRetention retention;
     private final LogTruncator truncator;
     private final LogCompaction compaction;
+    private final LogRepair repair;
     private final LogReader reader;
     private final RecoveryReport recovery;
 
@@ -51,6 +52,7 @@ public final class PartitionLog implements AutoCloseable {
         this.retention = new LogRetention(context, state, syncer, appender, producers);
         this.truncator = new LogTruncator(context, state, syncer, producers);
         this.compaction = new LogCompaction(context, state, syncer, producers, reader);
+        this.repair = new LogRepair(context, state, new OpenRepairTarget(state, syncer, appender, compaction));
     }
 
     /// Opens the log in a directory, or makes an empty one. A torn end is cut; [#recovery] tells what was done.
@@ -220,6 +222,7 @@ public final class PartitionLog implements AutoCloseable {
         }
         compaction.beforeTruncation(offset);
         truncator.truncateTo(offset);
+        state.marks().cutTo(logEndOffset());
         compaction.deletes().forgetIfEmpty();
         appender.activeReplaced();
         return logEndOffset();
@@ -234,6 +237,7 @@ public final class PartitionLog implements AutoCloseable {
             retention.deleteRecordsBefore(start);
         }
         truncator.truncateFullyAndStartAt(start);
+        state.marks().cutTo(Offset.ZERO);
         compaction.deletes().forgetIfEmpty();
         appender.activeReplaced();
     }
@@ -357,6 +361,11 @@ public final class PartitionLog implements AutoCloseable {
         return new LogScrub(context, state, from, to);
     }
 
+    /// The verification and repair of the log's batches.
+    public LogRepair repair() {
+        return repair;
+    }
+
     /// Reads whole batches, starting with the one that holds `from`: at most `maxBytes`, but at least one batch;
     /// from one segment, so more may follow at once at [LogSlice#nextOffset].
     ///
@@ -366,14 +375,27 @@ public final class PartitionLog implements AutoCloseable {
     /// slice
     public ReadResult read(Offset from, int maxBytes, Offset upTo) throws IOException {
         state.checkOpen();
-        return reader.read(from, maxBytes, upTo);
+        try {
+            return reader.read(from, maxBytes, upTo);
+        } catch (DamagedLogException e) {
+            throw reported(e);
+        }
+    }
+
+    private DamagedLogException reported(DamagedLogException damage) {
+        context.damage().report(damage);
+        return damage;
     }
 
     /// Whether this very batch lies at an offset of the log. What a leader stamps on it is not compared, and of its
     /// records the checksum only.
     public boolean holds(ByteBuffer batch, Offset at) throws IOException {
         state.checkOpen();
-        return reader.holds(batch, at);
+        try {
+            return reader.holds(batch, at);
+        } catch (DamagedLogException e) {
+            throw reported(e);
+        }
     }
 
     /// As [#read], for readers of committed records: up to the last stable offset, and with what was aborted (P3).
@@ -381,20 +403,32 @@ public final class PartitionLog implements AutoCloseable {
     /// @param highWatermark the one that the read goes by
     public CommittedRead readCommitted(Offset from, int maxBytes, Offset highWatermark) throws IOException {
         state.checkOpen();
-        return reader.readCommitted(from, maxBytes, highWatermark);
+        try {
+            return reader.readCommitted(from, maxBytes, highWatermark);
+        } catch (DamagedLogException e) {
+            throw reported(e);
+        }
     }
 
     /// The first record before `upTo` that is not earlier than the time, with its own time; empty if there is
     /// none.
     public Optional<TimestampAndOffset> findByTimestamp(long timestampMillis, Offset upTo) throws IOException {
         state.checkOpen();
-        return reader.findByTimestamp(timestampMillis, upTo);
+        try {
+            return reader.findByTimestamp(timestampMillis, upTo);
+        } catch (DamagedLogException e) {
+            throw reported(e);
+        }
     }
 
     /// The first of the records before `upTo` that have the latest time (KIP-734); empty if none has a time.
     public Optional<TimestampAndOffset> findLatest(Offset upTo) throws IOException {
         state.checkOpen();
-        return reader.findLatest(upTo);
+        try {
+            return reader.findLatest(upTo);
+        } catch (DamagedLogException e) {
+            throw reported(e);
+        }
     }
 
     /// Before this offset everything is decided (P3): it is below the high watermark, and of no transaction that is

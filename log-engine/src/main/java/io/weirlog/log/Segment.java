@@ -102,6 +102,10 @@ final class Segment implements MappedIndexes.Owner {
         return baseOffset;
     }
 
+    DamageReports damage() {
+        return context.damage();
+    }
+
     Path file() {
         return file;
     }
@@ -216,7 +220,7 @@ final class Segment implements MappedIndexes.Owner {
                 open = reader;
                 if (open == null) {
                     checkOpenable();
-                    open = SegmentFile.open(context.storage(), file);
+                    open = SegmentFile.open(context, file);
                     reader = open;
                 }
             }
@@ -390,6 +394,7 @@ final class Segment implements MappedIndexes.Owner {
 
     private void keepIndexes(DamagedLogException damage) {
         LOG.error("{}: no index can be made: {}", file, damage.getMessage());
+        context.damage().report(damage);
         batchesDamaged = true;
         indexesDamaged = false;
     }

@@ -43,7 +43,7 @@ final class SegmentChain {
             }
             return end;
         } catch (CorruptLogException e) {
-            // Whoever reads it is told.
+            segment.damage().report(e);
             LOG.error("{} is damaged", segment.file(), e);
             return next;
         } finally {

@@ -20,18 +20,20 @@ import org.slf4j.LoggerFactory;
 final class SegmentFile implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentFile.class);
 
+    private final DamageReports reports;
     private final Path path;
     private final Storage.ReadableFile file;
     private final AtomicBoolean failed = new AtomicBoolean();
 
-    private SegmentFile(Path path, Storage.ReadableFile file) {
+    private SegmentFile(DamageReports reports, Path path, Storage.ReadableFile file) {
+        this.reports = reports;
         this.path = path;
         this.file = file;
     }
 
-    static SegmentFile open(Storage storage, Path path) throws IOException {
+    static SegmentFile open(LogContext context, Path path) throws IOException {
         try {
-            return new SegmentFile(path, storage.openForRead(path));
+            return new SegmentFile(context.damage(), path, context.storage().openForRead(path));
         } catch (SystemLimitException e) {
             throw e;
         } catch (IOException e) {
@@ -49,6 +51,7 @@ final class SegmentFile implements Closeable {
             var unreadable = new UnreadableLogException(path, position, e);
             if (failed.compareAndSet(false, true)) {
                 LOG.error("{}", unreadable.getMessage());
+                reports.report(unreadable); // A transport that sends a slice does not know whose it is.
             }
             throw unreadable;
         }

@@ -68,7 +68,7 @@ final class SegmentScan {
             return scan(in.map(arena, sizeBytes).asByteBuffer(), baseOffset, indexes);
         } catch (InternalError e) {
             // How the JVM reports that a mapped page cannot be read.
-            throw new IOException("cannot read " + file, e);
+            throw new UnreadableLogException(file, 0, new IOException("a mapped page cannot be read", e));
         }
     }
 

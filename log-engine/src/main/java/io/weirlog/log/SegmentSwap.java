@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Puts a compacted segment in the place of those that it was made of (C4). By the owner, for it changes the view.
+/// Puts a compacted or repaired segment in the place of those that it was made of (C4). By the owner, for it changes
+/// the view.
 ///
 /// | Step, each durable before the next | A crash after it is mended by |
 /// |---|---|
@@ -36,6 +37,27 @@ final class SegmentSwap {
     /// @param old neighbours, all complete, of which the first gives the new segment its base
     /// @param endOffset one past the last offset of the last of them
     boolean replace(List<Segment> old, long endOffset, CleanedSegment cleaned) throws IOException {
+        if (!swap(old, endOffset, cleaned)) {
+            return false;
+        }
+        var base = old.getFirst().baseOffset();
+        checksums.forget(base, endOffset);
+        checksums.add(base, cleaned.aborted());
+        try {
+            checksums.storeIfThereIsRoom(state.view());
+        } catch (IOException e) {
+            throw state.failed(e);
+        }
+        return true;
+    }
+
+    /// The same for a repaired segment. Its transaction index is a copy and keeps its checksum, which reveals whether
+    /// that was damaged too.
+    boolean replaceRepaired(Segment old, long endOffset, CleanedSegment repaired) throws IOException {
+        return swap(List.of(old), endOffset, repaired);
+    }
+
+    private boolean swap(List<Segment> old, long endOffset, CleanedSegment cleaned) throws IOException {
         state.checkWritable();
         var view = state.view();
         var index = view.segmentIndexOf(old.getFirst().baseOffset());
@@ -55,7 +77,7 @@ final class SegmentSwap {
             throw state.poison(e);
         }
         try {
-            moveFiles(old, new SwapRange(base, endOffset));
+            moveFiles(context, old, new SwapRange(base, endOffset));
         } catch (IOException e) {
             throw state.poison(e);
         }
@@ -65,13 +87,6 @@ final class SegmentSwap {
         old.forEach(Segment::release);
         old.forEach(segment -> DeletedSegment.unlinkLater(
                 context, segment.baseOffset(), context.config().fileDeleteDelayMillis()));
-        checksums.forget(base, endOffset);
-        checksums.add(base, cleaned.aborted());
-        try {
-            checksums.storeIfThereIsRoom(state.view());
-        } catch (IOException e) {
-            throw state.failed(e);
-        }
         return true;
     }
 
@@ -88,7 +103,7 @@ final class SegmentSwap {
         return true;
     }
 
-    private void moveFiles(List<Segment> old, SwapRange range) throws IOException {
+    static void moveFiles(LogContext context, List<Segment> old, SwapRange range) throws IOException {
         var storage = context.storage();
         var swap = LogFileNames.swapFile(context.directory(), range);
         storage.rename(context.cleaned().segmentFile(range.baseOffset(), LogFileNames.LOG), swap);

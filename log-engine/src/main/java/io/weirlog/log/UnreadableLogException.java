@@ -8,6 +8,9 @@ public final class UnreadableLogException extends DamagedLogException {
     private static final long serialVersionUID = 1;
 
     UnreadableLogException(Path file, long position, IOException cause) {
-        super(file + " cannot be read from byte " + position + ": " + cause.getMessage(), cause);
+        super(
+                String.valueOf(file.getFileName()),
+                file + " cannot be read from byte " + position + ": " + cause.getMessage(),
+                cause);
     }
 }

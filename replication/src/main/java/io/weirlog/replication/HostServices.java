@@ -2,6 +2,7 @@ package io.weirlog.replication;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.link.LeaderLinks;
+import io.weirlog.replication.link.ReplicaTransport;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -12,6 +13,7 @@ record HostServices(
         BrokerId self,
         ReplicationClock clock,
         LogSyncer syncer,
+        ReplicaTransport transport,
         LeaderLinks links,
         IsrProposals isrProposals,
         Duration lagMax,

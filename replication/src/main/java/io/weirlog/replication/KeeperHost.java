@@ -1,7 +1,9 @@
 package io.weirlog.replication;
 
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import java.io.IOException;
+import java.nio.file.Path;
 
 /// What those who keep a partition's log, role and service may ask of the partition that they belong to. For the owner
 /// thread, but for [#name], [#assignment] and [#later].
@@ -33,7 +35,10 @@ interface KeeperHost {
     /// Runs what waits for the log's disk, off the owner's thread.
     ///
     /// @throws java.util.concurrent.RejectedExecutionException if all is being closed
-    void runOnDisk(PartitionLog log, Runnable task);
+    void runOnDisk(Path directory, Runnable task);
+
+    /// Closes a damaged log that nobody here uses any more, and has it repaired.
+    void closeForRepair(PartitionLog log, OffsetRange suspect);
 
     /// Opens the log anew after its disk was full. Nobody here uses it any more.
     void reopen(PartitionLog log);

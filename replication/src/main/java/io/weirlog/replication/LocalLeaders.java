@@ -3,7 +3,9 @@ package io.weirlog.replication;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.ReadResult;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.link.FollowerStream;
@@ -70,6 +72,14 @@ final class LocalLeaders implements FollowerStream.Leaders {
             case ReadResult.Slice(var slice) -> Optional.of(read(slice, leading));
             case ReadResult.OutOfRange outOfRange -> Optional.empty();
         };
+    }
+
+    @Override
+    public void validate(TopicPartition partition, Offset from, int bytesMax) throws IOException {
+        if (hosted.find(partition).map(PartitionHost::view).orElse(null) instanceof PartitionView.Leading leading) {
+            var request = new RepairRequest(OffsetRange.of(from.value(), Long.MAX_VALUE), leading.epoch(), false);
+            var _ = leading.log().repair().read(request, bytesMax);
+        }
     }
 
     private static FollowerStream.Read read(LogSlice slice, PartitionView.Leading leading) {

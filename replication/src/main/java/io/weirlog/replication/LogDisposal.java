@@ -123,7 +123,7 @@ final class LogDisposal {
 
     void close(PartitionLog log) {
         try {
-            // A change off the owner's thread may still run: see [PartitionLogs#runFor].
+            // A change off the owner's thread may still run: see [LogWork#begin].
             synchronized (log) {
                 log.close();
             }

@@ -90,10 +90,10 @@ final class LogUpkeep {
         }
     }
 
-    /// Does what compaction wants done to the log.
+    /// Does what compaction or a repair wants done to the log.
     void run(OwnerThread.Step step) throws IOException {
         if (roles.isLogBusy()) {
-            throw new OwnerBusyException(host.name() + " waits for its disk: its log is cleaned another time");
+            throw new OwnerBusyException(host.name() + " waits for its disk: its log is rewritten another time");
         }
         try {
             step.run();

@@ -45,10 +45,13 @@ final class LogWork {
     void begin(PartitionLog log, String what, Step step, Runnable release) {
         inFlight = true;
         try {
-            host.runOnDisk(log, () -> {
+            host.runOnDisk(log.directory(), () -> {
                 Runnable outcome;
                 try {
-                    outcome = outcomeOf(what, step);
+                    // The monitor keeps LogDisposal from closing the log in the middle of the change.
+                    synchronized (log) {
+                        outcome = outcomeOf(what, step);
+                    }
                 } finally {
                     release.run();
                 }

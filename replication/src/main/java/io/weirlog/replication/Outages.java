@@ -1,6 +1,7 @@
 package io.weirlog.replication;
 
 import io.weirlog.log.DamagedLogException;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.DiskFull;
 import java.io.IOException;
@@ -15,10 +16,12 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// out of service because              until
 /// a write or sync of its log failed   the node starts again (L6)
-/// damage prevented a write            the node starts again; its data directory stays in service
 /// its data directory failed           the node starts again
 /// its disk is full                    there is room: it goes on as what it is by then
-/// its log is damaged (L3)             nobody counts on this replica: an empty log takes its place
+/// damage prevents an opening or a     Repairs has mended or replaced the log (L3)
+///   write
+/// its first segment or its epochs     nobody counts on this replica: an empty log takes its place (L3)
+///   are lost beside such damage
 /// its log is missing or short (L3)    Shortfall allows it: the log is opened as it is
 /// ```
 ///
@@ -70,6 +73,36 @@ final class Outages {
     void stopUntilReplaced(Runnable replaced) {
         repair = new Repair(departure::isThrough, replaced, services.nowMillis());
         host.stop("its log is damaged and out of service until its records can come from its leader");
+    }
+
+    /// The log is damaged and closed, until [#resume] (L3).
+    void stopUntilRepaired() {
+        repair = new Repair(_ -> false, () -> {}, services.nowMillis());
+        host.stop("its log is damaged and out of service until it is repaired from other replicas");
+    }
+
+    /// Closes a log in service that cannot be repaired while it is open, unless a disk thread is changing it.
+    void closeIfIdle(OffsetRange suspect) {
+        if (!roles.isLogBusy() && !published.isFailed() && !published.isClosed()) {
+            closeForRepair(suspect);
+        }
+    }
+
+    private void closeForRepair(OffsetRange suspect) {
+        stopUntilRepaired();
+        log.letGo().ifPresent(damaged -> host.closeForRepair(damaged, suspect));
+    }
+
+    /// Whether the controller has taken this replica out of the complete ones at its request.
+    boolean hasLeft() {
+        return departure.isThrough(host.assignment());
+    }
+
+    /// @param open is to end in [PartitionHost#open], or in another outage
+    void resume(Runnable open) {
+        repair = null;
+        published.publish(new PartitionView.Opening());
+        open.run();
     }
 
     /// The log is missing or short: `open` is run once that can cost no other replica its records (L3).
@@ -131,7 +164,7 @@ final class Outages {
         awaitsRoom = false;
         if (DamagedLogException.isCauseOf(failure) && !failed.hasSyncFailed()) {
             LOG.error("{} takes no more writes: its log is damaged (L3)", host.name(), failure);
-            host.stop("the log is damaged and takes no more writes until the node restarts");
+            closeForRepair(DamagedLogException.suspectOf(failure));
             return;
         }
         LOG.error("{} takes no more writes: its log failed (L6)", host.name(), failure);
@@ -221,9 +254,7 @@ final class Outages {
                                 outcome -> host.later(() -> departed(outcome))));
         var pending = repair;
         if (pending != null && pending.mayBegin().test(assignment)) {
-            repair = null;
-            published.publish(new PartitionView.Opening());
-            pending.begin().run();
+            resume(pending.begin());
         }
     }
 

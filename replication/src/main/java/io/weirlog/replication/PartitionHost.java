@@ -2,11 +2,13 @@ package io.weirlog.replication;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.link.FollowerStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,7 +39,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     private final RoleKeeper roles;
     private final Outages outages;
     private final LogUpkeep upkeep;
-    private final Repairs repairs = new Repairs(this);
+    private final Repairs repairs;
     private final AppendTurn turn;
     private final Settlement settlement = new Settlement();
 
@@ -55,7 +57,10 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     /// What partitions leave to threads that wait for their disks.
     interface Disk {
         /// See [KeeperHost#runOnDisk].
-        void runFor(PartitionHost host, PartitionLog log, Runnable task);
+        void runFor(PartitionHost host, Path directory, Runnable task);
+
+        /// See [KeeperHost#closeForRepair].
+        void closeForRepair(PartitionHost host, PartitionLog log, OffsetRange suspect);
 
         /// See [KeeperHost#reopen].
         void reopen(PartitionHost host, PartitionLog log);
@@ -75,6 +80,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
         this.outages = new Outages(this, services, log, roles, published);
         this.turn = new AppendTurn(this, roles, published);
         this.upkeep = new LogUpkeep(this, services.clock(), log, roles, published, outages);
+        this.repairs = new Repairs(this, services, published, outages, upkeep::run);
     }
 
     @Override
@@ -204,6 +210,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
             return false;
         }
         log.open(openLog);
+        repairs.watch(openLog.repair());
         // Of a log that is only opened anew it knows better itself.
         var highWatermark = published.highWatermark();
         published.know(
@@ -280,6 +287,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
         published.publish(new PartitionView.Closed());
         turn.signalIfQuiet();
         signalIfSettled();
+        repairs.release();
         return log.letGo();
     }
 
@@ -344,6 +352,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     private void tickAndRest() {
         outages.tick();
+        repairs.tick();
         makeUpFor();
         roles.flushIfDue();
         // Not of the tick's beginning: the role may have begun since.
@@ -360,7 +369,7 @@ final class PartitionHost implements Shard.Member, KeeperHost {
 
     private long restMillis() {
         var role = roles.current();
-        return role.isEmpty() || roles.isLogBusy() || published.isFailed() || log.needsTicks()
+        return role.isEmpty() || roles.isLogBusy() || published.isFailed() || log.needsTicks() || repairs.needsTicks()
                 ? 0
                 : role.get().restMillis();
     }
@@ -412,8 +421,13 @@ final class PartitionHost implements Shard.Member, KeeperHost {
     }
 
     @Override
-    public void runOnDisk(PartitionLog openLog, Runnable task) {
-        disk.runFor(this, openLog, task);
+    public void runOnDisk(Path directory, Runnable task) {
+        disk.runFor(this, directory, task);
+    }
+
+    @Override
+    public void closeForRepair(PartitionLog damaged, OffsetRange suspect) {
+        disk.closeForRepair(this, damaged, suspect);
     }
 
     @Override

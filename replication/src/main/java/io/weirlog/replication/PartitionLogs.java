@@ -5,10 +5,13 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.CleanerStats;
+import io.weirlog.log.DamagedLog;
+import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogCleaner;
 import io.weirlog.log.LogOpenException;
 import io.weirlog.log.LogOpenFailure;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.DeletedDirectory;
@@ -111,17 +114,14 @@ final class PartitionLogs implements PartitionHost.Disk {
         }
     }
 
-    /// Until it has ended, no other partition gets the log's directory. It holds the log's monitor, so that
-    /// [LogDisposal] does not close the log in the middle of a change.
+    /// Until it has ended, no other partition gets the log's directory.
     @Override
-    public void runFor(PartitionHost host, PartitionLog log, Runnable task) {
+    public void runFor(PartitionHost host, Path directory, Runnable task) {
         turns.hold(host);
         try {
-            threads.of(log.directory()).execute(() -> {
+            threads.of(directory).execute(() -> {
                 try {
-                    synchronized (log) {
-                        task.run();
-                    }
+                    task.run();
                 } finally {
                     turns.leave(host);
                 }
@@ -230,6 +230,9 @@ final class PartitionLogs implements PartitionHost.Disk {
         } catch (IOException e) {
             if (DiskFull.isCauseOf(e)) {
                 awaitRoom(directory, host, e);
+            } else if (DamagedLogException.isCauseOf(e)) {
+                LOG.error("{} is out of service until it is repaired (L3)", host.name(), e);
+                repair(directory, host, DamagedLogException.suspectOf(e));
             } else {
                 failed(host, e);
                 failures.cannotOpen(directory, e);
@@ -242,15 +245,15 @@ final class PartitionLogs implements PartitionHost.Disk {
     }
 
     private void stayOutFor(Shortfall found, PartitionHost host) {
-        inOwnersThread(
-                host,
-                () -> host.outages().stopUntilHarmless(found, () -> {
-                    if (!closing) {
-                        turns.hold(host);
-                        recovering.execute(() -> openNow(found.directory(), host));
-                    }
-                }));
+        inOwnersThread(host, () -> host.outages().stopUntilHarmless(found, () -> openLater(found.directory(), host)));
         turns.leave(host);
+    }
+
+    private void openLater(Path directory, PartitionHost host) {
+        if (!closing) {
+            turns.hold(host);
+            recovering.execute(() -> openNow(directory, host));
+        }
     }
 
     /// Before the owner gets the log.
@@ -313,18 +316,54 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     private void refused(Path directory, PartitionHost host, LogOpenException refusal) {
         switch (refusal.failure()) {
-            case LogOpenFailure.CorruptMiddle _ -> {
-                LOG.error("{} is out of service until its records can come from its leader (L3)", host.name(), refusal);
-                inOwnersThread(
-                        host,
-                        () -> host.outages().stopUntilReplaced(() -> {
-                            turns.hold(host);
-                            threads.of(directory).execute(() -> replace(directory, host));
-                        }));
-                turns.leave(host);
+            case LogOpenFailure.CorruptMiddle corrupt -> {
+                LOG.error("{} is out of service until it is repaired (L3)", host.name(), refusal);
+                var validEnd = corrupt.validEnd().value();
+                repair(directory, host, OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1));
             }
             case LogOpenFailure.OtherTopic other -> failed(host, refusal);
             case LogOpenFailure.UnknownVersion newer -> failed(host, refusal);
+        }
+    }
+
+    @Override
+    public void closeForRepair(PartitionHost host, PartitionLog log, OffsetRange suspect) {
+        if (closing) {
+            disposal.close(log);
+            return;
+        }
+        turns.hold(host);
+        recovering.execute(() -> {
+            cleaner.remove(log);
+            disposal.close(log);
+            repair(log.directory(), host, suspect);
+        });
+    }
+
+    private void repair(Path directory, PartitionHost host, OffsetRange suspect) {
+        Runnable replace = () -> {
+            if (!closing) {
+                turns.hold(host);
+                threads.of(directory).execute(() -> replace(directory, host));
+            }
+        };
+        var damaged = openDamaged(directory, host.assignment())
+                .map(log -> new Repairs.Closed(log, () -> openLater(directory, host), replace));
+        inOwnersThread(
+                host,
+                () -> damaged.ifPresentOrElse(
+                        closed -> host.repairs().repair(closed, suspect),
+                        () -> host.outages().stopUntilReplaced(replace)));
+        turns.leave(host);
+    }
+
+    private Optional<DamagedLog> openDamaged(Path directory, PartitionAssignment assignment) {
+        var identity = new PartitionIdentity(assignment.topic(), assignment.id());
+        try {
+            return DamagedLog.open(storage, directory, identity, assignment.logConfig());
+        } catch (IOException e) {
+            LOG.warn("{} cannot be repaired in place: {}", directory, e.getMessage());
+            return Optional.empty();
         }
     }
 

@@ -9,6 +9,8 @@ import io.weirlog.log.CleanerStats;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.log.TransactionMarker;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.core.ReplicationStream;
@@ -137,6 +139,7 @@ public final class Partitions implements AutoCloseable {
                 self,
                 clock,
                 syncer,
+                transport,
                 new LeaderLinks(transport, LeaderLink.Timing.DEFAULT, streamers::executeSoon, execution::random),
                 new IsrProposals(controller),
                 config.replicaLagMax(),
@@ -374,6 +377,30 @@ public final class Partitions implements AutoCloseable {
     /// returns at once.
     public void damaged(TopicPartition id, OffsetRange range) {
         hosted.find(id).ifPresent(host -> host.repairs().reported(range));
+    }
+
+    /// Reports the same of the leader's replica, whose batches this broker has relayed. Returns at once.
+    public void damagedAt(BrokerId leader, LeaderEpoch epoch, TopicPartition id, OffsetRange range) {
+        // The leader validates what it reads for a repair.
+        var _ = services.transport().fetch(leader, id, new RepairRequest(range, epoch, false));
+    }
+
+    /// The damage that this broker's replica has verified and not yet repaired.
+    public ReplicaDamage damage(TopicPartition id) {
+        return hosted.find(id).map(host -> host.repairs().damage()).orElse(ReplicaDamage.NONE);
+    }
+
+    /// Reads validated batches for the repair of another replica, in any role. Waits for the disk.
+    public RepairAnswer readForRepair(TopicPartition id, RepairRequest request) {
+        return hosted.find(id).map(host -> host.repairs().read(request)).orElseGet(RepairAnswer.Unavailable::new);
+    }
+
+    /// Gives up the [lost][ReplicaDamage#lost] ranges that lie wholly within a range. The replica asks the others once
+    /// more, and puts batches without records in place of what they do not supply. Returns at once.
+    ///
+    /// @return the ranges that it gives up
+    public List<OffsetRange> skipLost(TopicPartition id, OffsetRange within) {
+        return hosted.find(id).map(host -> host.repairs().skip(within)).orElseGet(List::of);
     }
 
     /// Appends one batch. The result comes through the command's completion, possibly before this returns.

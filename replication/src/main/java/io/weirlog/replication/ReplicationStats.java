@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
 public final class ReplicationStats {
     private final LongAdder isrShrinks = new LongAdder();
     private final LongAdder isrExpands = new LongAdder();
+    private final LongAdder repairedSegments = new LongAdder();
+    private final LongAdder repairBytes = new LongAdder();
     private final LongAdder followerReadBytes = new LongAdder();
     private final Map<BadInput, Refused> refused = new EnumMap<>(BadInput.class);
     private final LongSupplier nanoTime;
@@ -59,6 +61,24 @@ public final class ReplicationStats {
     /// In-sync sets that got a replica, of partitions led here.
     public long isrExpands() {
         return isrExpands.sum();
+    }
+
+    /// Segments that repairs have replaced.
+    public long repairedSegments() {
+        return repairedSegments.sum();
+    }
+
+    void segmentRepaired() {
+        repairedSegments.increment();
+    }
+
+    /// What repairs have fetched from other replicas.
+    public long repairBytes() {
+        return repairBytes.sum();
+    }
+
+    void fetchedForRepair(long bytes) {
+        repairBytes.add(bytes);
     }
 
     /// What consumers have read of partitions that others lead.

@@ -11,6 +11,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
@@ -91,6 +92,8 @@ class FailingDirectoriesTest {
     }
 
     private void start(BrokerId id, Storage storage) throws Exception {
+        var transport = new LoopTransport(id, reachable);
+        transport.repairs = (_, _) -> new RepairAnswer.Declined();
         var broker = new Partitions(
                 id,
                 storage,
@@ -107,7 +110,7 @@ class FailingDirectoriesTest {
                                 CleanerConfig.DEFAULTS)
                         .withRoom(id.equals(ONE) ? room : DiskRoom.UNKNOWN),
                 ReplicationClock.SYSTEM,
-                new LoopTransport(id, reachable),
+                transport,
                 changes -> CompletableFuture.completedFuture(changes.stream()
                         .flatMap(change -> controller(change.partition()).alter(List.of(change)).join().stream())
                         .toList()));
@@ -278,7 +281,8 @@ class FailingDirectoriesTest {
         assertEquals(List.of(TWO), controller(FIRST).current().metadata().inSync());
     }
 
-    /// L3: what was once synced is damaged. The replica leaves, keeps the damaged copy aside and fetches everything.
+    /// L3: the leader is of a version without repairs. The replica leaves, keeps the damaged copy aside and fetches
+    /// everything.
     @Test
     void aDamagedLogIsFetchedAgain() throws Exception {
         for (var i = 0; i < 20; i++) {

@@ -1,6 +1,9 @@
 package io.weirlog.replication;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FollowerStreams;
@@ -15,9 +18,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Streams between brokers of one process. Each direction of a stream has a thread of its own, so messages keep their
@@ -26,6 +31,9 @@ final class LoopTransport implements ReplicaTransport {
     private final BrokerId self;
     private final Map<BrokerId, FollowerStreams> brokers;
     private final Map<BrokerId, Stream> streams = new ConcurrentHashMap<>();
+
+    /// Answers the requests of repairs.
+    volatile BiFunction<BrokerId, RepairRequest, RepairAnswer> repairs = (_, _) -> new RepairAnswer.Unavailable();
 
     /// @param brokers those that can be reached now
     LoopTransport(BrokerId self, Map<BrokerId, FollowerStreams> brokers) {
@@ -52,6 +60,11 @@ final class LoopTransport implements ReplicaTransport {
         streams.put(leader, stream);
         stream.accepted = broker.accept(self, stream.down);
         return stream.up;
+    }
+
+    @Override
+    public CompletableFuture<RepairAnswer> fetch(BrokerId replica, TopicPartition id, RepairRequest request) {
+        return CompletableFuture.completedFuture(repairs.apply(replica, request));
     }
 
     private static final class Deaf implements Listener {

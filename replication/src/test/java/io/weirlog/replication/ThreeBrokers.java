@@ -10,6 +10,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.RepairAnswer;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.link.FollowerStreams;
@@ -45,7 +46,7 @@ abstract class ThreeBrokers {
     Path folder;
 
     final Map<BrokerId, FollowerStreams> reachable = new ConcurrentHashMap<>();
-    final Map<BrokerId, Partitions> brokers = new HashMap<>();
+    final Map<BrokerId, Partitions> brokers = new ConcurrentHashMap<>();
     final Map<BrokerId, LoopTransport> transports = new HashMap<>();
     final FailingStorage disk = new FailingStorage();
     /// Brokers whose disks have no room for what their leaders send.
@@ -81,6 +82,9 @@ abstract class ThreeBrokers {
 
     void start(BrokerId id) throws IOException {
         var transport = new LoopTransport(id, reachable);
+        transport.repairs = (replica, request) -> reachable.containsKey(replica)
+                ? broker(replica).readForRepair(ID, request)
+                : new RepairAnswer.Unavailable();
         var broker = new Partitions(
                 id,
                 disk.storage(),
@@ -171,7 +175,7 @@ abstract class ThreeBrokers {
                         partition,
                         new AppendCommand(
                                 Payload.of(builder.build()),
-                                2,
+                                builder.recordCount(),
                                 acks,
                                 Optional.empty(),
                                 System.nanoTime() + TimeUnit.SECONDS.toNanos(20),

@@ -62,6 +62,7 @@ final class Subcommands {
                 .addSubcommand(new TopicReassignCommand(streams))
                 .addSubcommand(new TopicScrubCommand(streams))
                 .addSubcommand(new TopicDeleteRecordsCommand(streams))
+                .addSubcommand(new TopicSkipLostCommand(streams))
                 .addSubcommand(new TopicDeleteCommand(streams));
     }
 

@@ -1,11 +1,13 @@
 package io.weirlog.cli;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.HostPattern;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.server.explain.AccessFinding;
 import io.weirlog.server.explain.ClusterFinding;
 import io.weirlog.server.explain.Finding;
@@ -75,6 +77,11 @@ final class SomeFindings {
         return Stream.of(
                 new PartitionFinding.NoLeader(
                         partition, Optional.empty(), List.of(BROKER), List.of(), Optional.empty()),
+                new PartitionFinding.Damaged(
+                        partition,
+                        BROKER,
+                        new ReplicaDamage(
+                                List.of(OffsetRange.of(2, 9)), List.of(OffsetRange.of(4, 6)), List.of(BROKER))),
                 new PartitionFinding.TooFewInSync(partition, Optional.empty(), 1, 2),
                 new PartitionFinding.OutOfSync(partition, BROKER, false, Optional.empty(), new ReplicaTrouble.Silent()),
                 new PartitionFinding.ReadersHeldBack(partition, Optional.empty(), 5, Optional.of(name), 99, since),

@@ -15,6 +15,7 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DrainBrokerRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ListTopicsRequest;
+import io.weirlog.v1.SkipLostRecordsRequest;
 import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UpgradeClusterRequest;
 import java.time.Duration;
@@ -311,5 +312,23 @@ public final class Admin {
     /// @throws WeirlogException if no broker can be reached
     public Map<PartitionRef, DeletionOutcome> deleteRecords(Map<PartitionRef, Long> before) {
         return new RecordDeletion(calls, before).run(timeout);
+    }
+
+    /// Gives up damaged records between two offsets, inclusive, of which no replica has supplied a good copy. Sound
+    /// records stay. The replicas rewrite their segments after this returns.
+    ///
+    /// @return empty if no replica has such records there
+    /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`
+    public List<SkippedRange> skipLostRecords(PartitionRef partition, long firstOffset, long lastOffset) {
+        var request = SkipLostRecordsRequest.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setFirstOffset(firstOffset)
+                .setLastOffset(lastOffset)
+                .build();
+        return calls.call(AdminServiceGrpc.getSkipLostRecordsMethod(), request, timeout).getSkippedList().stream()
+                .map(one ->
+                        new SkippedRange(new BrokerId(one.getBrokerId()), one.getFirstOffset(), one.getLastOffset()))
+                .toList();
     }
 }

@@ -115,6 +115,7 @@ final class BugPatches {
                 List.of(former("io.weirlog.server.group.GroupKind", "follow", "at", "asTheyWere"));
             case READS_JUDGED_BY_OLD_WATERMARK ->
                 List.of(former("io.weirlog.server.consume.PartitionReads", "readLeader", "comingEnd", "watermark"));
+            case DAMAGE_NOT_REPAIRED -> List.of(new Patch.Skip("io.weirlog.replication.Repairs", "reported"));
             case LEADERSHIP_NOT_PROVED -> List.of(former(LEADER_ROLE, "confirm", "add", "confirmAtOnce"));
             case HUNG_LEADER_STAYS -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", false));
             case HUNG_REPLICA_REJOINS -> List.of(new Patch.Skip("io.weirlog.server.Broker", "bar"));

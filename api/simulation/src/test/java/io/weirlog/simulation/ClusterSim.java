@@ -35,6 +35,7 @@ public final class ClusterSim {
     final SimLosses losses;
     final SimDamage damage;
     final SimHangs hangs;
+    final SimRot rot;
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<TopicPartition> partitionIds = new ArrayList<>();
     private boolean calm;
@@ -65,6 +66,7 @@ public final class ClusterSim {
         this.losses = new SimLosses(this);
         this.damage = new SimDamage(this, seed);
         this.hangs = new SimHangs(this, seed);
+        this.rot = new SimRot(this, seed);
         for (var i = 0; i < plan.partitions(); i++) {
             partitionIds.add(new TopicPartition(TOPIC, i));
         }
@@ -178,6 +180,9 @@ public final class ClusterSim {
         }
         transactions.checkEnd();
         hangs.checkAtRest(rest);
+        if (rot.play(rest)) {
+            partitionIds.forEach(oracle.end::checkEnd);
+        }
         return new Result(
                 world.events(),
                 world.nowMicros(),

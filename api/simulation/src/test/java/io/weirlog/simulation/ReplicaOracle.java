@@ -197,6 +197,9 @@ final class ReplicaOracle {
     }
 
     static void forEach(Copy copy, PartitionLog log, long from, long upTo, LogContent.Visitor visitor) {
+        if (copy.life().mayBeDamaged()) {
+            return;
+        }
         var faults = copy.life().disk().faults();
         faults.spare(true);
         try {

@@ -167,6 +167,10 @@ final class SimLife {
         return !over && !disk.faults().hasCrashed();
     }
 
+    boolean mayBeDamaged() {
+        return cluster.rot.isActive();
+    }
+
     /// Whether other nodes reach it.
     boolean isServing() {
         return isAlive() && partitions != null && epoch != null;

@@ -28,6 +28,9 @@ final class SimRest {
 
     /// What an operator does. Whoever waits for room comes back without help.
     void restartWhereDisksFailed() {
+        if (cluster.rot.hasBegun()) {
+            return;
+        }
         cluster.nodes().stream().filter(this::hasFailedDisk).forEach(node -> {
             world.count("node restarted by its operator");
             var restore = cluster.losses.remedyFor(node);

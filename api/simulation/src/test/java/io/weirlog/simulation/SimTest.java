@@ -39,4 +39,11 @@ class SimTest {
     void transactionsAndGroupsWorkTogether() throws Exception {
         Sweeps.withTransactionsAndGroups();
     }
+
+    @Test
+    @Tag("long")
+    @DisabledIfSystemProperty(named = "weirlog.sim.seed", matches = ".*", disabledReason = "one seed is replayed")
+    void damageIsRepairedWithoutAnOperator() throws Exception {
+        Sweeps.withRot();
+    }
 }

@@ -1,6 +1,9 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FromLeader;
@@ -12,10 +15,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Carries streams between brokers over the simulated network.
 final class SimTransport implements ReplicaTransport {
+    private static final long REPAIR_ANSWER_MICROS_MAX = 1_000_000;
+
     private final ClusterSim cluster;
     private final SimLife life;
 
@@ -30,6 +36,22 @@ final class SimTransport implements ReplicaTransport {
         var stream = new Stream(leader.value(), listener);
         stream.open();
         return stream.up;
+    }
+
+    @Override
+    public CompletableFuture<RepairAnswer> fetch(BrokerId replica, TopicPartition id, RepairRequest request) {
+        var answer = new CompletableFuture<RepairAnswer>();
+        var connection = cluster.network.connect(life.number(), replica.value());
+        connection.there(() -> cluster.node(replica.value())
+                .life()
+                .filter(SimLife::isServing)
+                .ifPresent(peer -> peer.here(() -> {
+                    var found = peer.partitions().readForRepair(id, request);
+                    cluster.world.count("repair answered: " + found.getClass().getSimpleName());
+                    connection.back(() -> life.here(() -> answer.complete(found)));
+                })));
+        life.after(REPAIR_ANSWER_MICROS_MAX, () -> answer.complete(new RepairAnswer.Unavailable()));
+        return answer;
     }
 
     private final class Stream {

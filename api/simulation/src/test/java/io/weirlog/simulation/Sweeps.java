@@ -21,6 +21,7 @@ final class Sweeps {
     private static final int SEEDS = Integer.getInteger("weirlog.sim.seeds", 2_000);
     private static final int SEEDS_WITH_BOTH =
             Integer.getInteger("weirlog.sim.both", Integer.getInteger("weirlog.sim.seeds", 200));
+    private static final int SEEDS_WITH_ROT = Integer.getInteger("weirlog.sim.rot", 20);
     private static final long FIRST = Long.getLong("weirlog.sim.first", 1);
     /// No seed starts after this time, in seconds since 1970, so that a slow machine runs fewer.
     private static final long UNTIL_SECONDS = Long.getLong("weirlog.sim.until", Long.MAX_VALUE);
@@ -29,6 +30,7 @@ final class Sweeps {
     private static final int QUICK_SEEDS_WITH_BOTH = 10;
     private static final int SEEDS_WITH_LOSSES = Integer.getInteger("weirlog.sim.losses", 100);
     private static final int QUICK_SEEDS_WITH_LOSSES = 4;
+    private static final int QUICK_SEEDS_WITH_ROT = 4;
     private static final int TRACES_MAX = 10;
     private static final Path TRACES = Path.of("target", "simulation");
 
@@ -45,6 +47,7 @@ final class Sweeps {
         ofFirstSeeds();
         withLosses();
         withTransactionsAndGroups();
+        withRot();
     }
 
     static void ofFirstSeeds() throws IOException {
@@ -56,12 +59,22 @@ final class Sweeps {
         sweep(Stream.of(
                         LongStream.range(FIRST, FIRST + QUICK_SEEDS),
                         seedsWithBoth().limit(QUICK_SEEDS_WITH_BOTH),
+                        seedsWithRot().limit(QUICK_SEEDS_WITH_ROT),
                         FailedSeeds.CLUSTER.seeds(),
                         seedsWithLosses().limit(QUICK_SEEDS_WITH_LOSSES),
                         BugSeeds.read().values().stream().mapToLong(BugSeeds.Start::seed))
                 .flatMapToLong(seeds -> seeds)
                 .distinct()
                 .toArray());
+    }
+
+    static void withRot() throws IOException {
+        sweep(seedsWithRot().limit(SEEDS_WITH_ROT).toArray());
+    }
+
+    private static LongStream seedsWithRot() {
+        return LongStream.iterate(Math.max(FIRST, SimRot.FIRST_SEED), seed -> seed + 1)
+                .filter(SimRot::isIn);
     }
 
     /// Only one seed in fifteen has both.

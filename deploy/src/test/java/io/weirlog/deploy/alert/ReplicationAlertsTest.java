@@ -1,9 +1,16 @@
 package io.weirlog.deploy.alert;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
 import io.weirlog.client.NewTopic;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.SteadyLoad;
+import io.weirlog.internal.v1.FollowRequest;
+import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -33,8 +40,6 @@ class ReplicationAlertsTest implements Watched {
     private static final Duration OUTAGE = Duration.ofSeconds(5);
     private static final Duration BREATH = Duration.ofMillis(500);
     private static final int TRIES = 20;
-    private static final String DAMAGED = "damaged";
-    private static final int RECORD_CHARS = 100_000;
 
     private WatchedCluster cluster;
 
@@ -52,12 +57,6 @@ class ReplicationAlertsTest implements Watched {
     @AfterEach
     void heal() throws Exception {
         cluster.heal();
-        try (var client = cluster.client()) {
-            if (client.admin().listTopics().stream()
-                    .anyMatch(topic -> topic.name().equals(DAMAGED))) {
-                client.admin().deleteTopic(DAMAGED);
-            }
-        }
     }
 
     @AfterAll
@@ -98,24 +97,19 @@ class ReplicationAlertsTest implements Watched {
         }
     }
 
-    /// The follower has lost its own, and is sent what is damaged.
     @Fires("WeirlogPeersRefused")
-    void theLeadersCopyIsDamaged() throws Exception {
-        cluster.create(new NewTopic(DAMAGED, 1, 2, Map.of()));
-        try (var client = cluster.client()) {
-            try (var producer = client.producer()) {
-                producer.send(DAMAGED, "x".repeat(RECORD_CHARS)).get(30, TimeUnit.SECONDS);
+    void aStreamBeginsWithNonsense() throws Exception {
+        var channel = Grpc.newChannelBuilder(cluster.internalAddress(1), InsecureChannelCredentials.create())
+                .build();
+        try {
+            var alerts = Set.of("WeirlogPeersRefused");
+            for (var times = 0; times < TRIES && !prometheus().tells(alerts, BREATH); times++) {
+                var call = channel.newCall(ReplicationServiceGrpc.getFollowMethod(), CallOptions.DEFAULT);
+                call.start(new ClientCall.Listener<>() {}, new Metadata());
+                call.sendMessage(FollowRequest.getDefaultInstance());
             }
-            var partition = client.admin().describeTopic(DAMAGED).partitions().getFirst();
-            var leader = partition.leader().orElseThrow().broker();
-            var follower = partition.replicas().stream()
-                    .filter(replica -> !replica.equals(leader))
-                    .findFirst()
-                    .orElseThrow();
-            cluster.stop(follower.value());
-            Damage.delete(Damage.partition(cluster.servers().dataDir(follower.value()), DAMAGED, 0));
-            Damage.inTheMiddle(Damage.segment(Damage.partition(cluster.servers().dataDir(leader.value()), DAMAGED, 0)));
+        } finally {
+            channel.shutdownNow();
         }
-        cluster.heal();
     }
 }

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 /// Nodes on addresses of the loopback network that no other cluster of the tests has, and a Prometheus that watches
 /// them.
 final class WatchedCluster implements AutoCloseable {
+    private static final int INTERNAL_PORT = 7172;
     private static final int HTTP_PORT = 7180;
 
     private final int network = Networks.claim();
@@ -45,6 +46,10 @@ final class WatchedCluster implements AutoCloseable {
 
     private String host(int id) {
         return "127.100." + network + "." + id;
+    }
+
+    String internalAddress(int id) {
+        return host(id) + ":" + INTERNAL_PORT;
     }
 
     List<String> targets() {

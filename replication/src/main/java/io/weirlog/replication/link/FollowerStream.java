@@ -18,6 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -35,6 +37,8 @@ public final class FollowerStream {
     /// are being sent.
     static final int WAITING_WITH_COPIES_MAX = (8 << 20) / FreshBatches.BYTES_MAX;
 
+    private static final int CLOSED_SESSIONS_MAX = 100_000;
+
     private final BrokerId follower;
     private final Leaders leaders;
     private final Outbound<ToFollower> outbound;
@@ -50,6 +54,9 @@ public final class FollowerStream {
     private final Map<TopicPartition, Offset> backlogEnds = new HashMap<>();
 
     private final ReadBackoff backoff = new ReadBackoff();
+    /// The follower may have rejected damaged batches of these, and its `Close` names no reason. So the next read is
+    /// validated.
+    private final Set<TopicPartition> closedSessions = ConcurrentHashMap.newKeySet();
 
     /// Partitions whose start waits in the outbox: they may begin far back.
     private final AtomicInteger starting = new AtomicInteger();
@@ -85,6 +92,9 @@ public final class FollowerStream {
         /// @param fresh a part of the log that need not be read
         Optional<Read> read(TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh)
                 throws IOException;
+
+        /// Validates the batches that [#read] would return, and reports damage to the partition.
+        default void validate(TopicPartition partition, Offset from, int bytesMax) throws IOException {}
     }
 
     /// Runs the work of streams.
@@ -155,6 +165,9 @@ public final class FollowerStream {
         switch (message) {
             case ToLeader.Credit(var bytes) -> outbox.put(new Step.Flow(new ReplicationStream.Event.Credit(bytes)));
             case ToLeader.Say(var partition, var said) -> {
+                if (said instanceof FollowerMessage.Close && closedSessions.size() < CLOSED_SESSIONS_MAX) {
+                    closedSessions.add(partition);
+                }
                 boolean waitsForAnswer = said instanceof FollowerMessage.Open || said instanceof FollowerMessage.Ack;
                 if (!leaders.said(this, partition, said) && waitsForAnswer) {
                     answer(
@@ -394,6 +407,9 @@ public final class FollowerStream {
     /// old records are probed first. Newer ones have just been written, and are not worth a second read.
     private Optional<Read> read(ReplicationStream.Effect.Send send) throws IOException {
         var partition = send.partition();
+        if (closedSessions.remove(partition)) {
+            leaders.validate(partition, send.from(), send.bytesMax());
+        }
         var found = leaders.read(partition, send.from(), send.bytesMax(), Optional.ofNullable(fresh.get(partition)));
         if (found.isPresent() && send.from().isBefore(backlogEnds.getOrDefault(partition, Offset.ZERO))) {
             try {

@@ -1,8 +1,12 @@
 package io.weirlog.replication.link;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.DelayedTasks;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Carries streams to other brokers.
 public interface ReplicaTransport {
@@ -33,6 +37,14 @@ public interface ReplicaTransport {
 
     /// Opens a stream to the broker of some leaders. Does not wait for it: if it cannot be had, it ends.
     Outbound<ToLeader> connect(BrokerId leader, Listener listener);
+
+    /// Asks another replica for batches that this broker's copy has lost; see
+    /// [io.weirlog.replication.Partitions#readForRepair].
+    ///
+    /// @return always completes normally, within the transport's deadline, on any thread
+    default CompletableFuture<RepairAnswer> fetch(BrokerId replica, TopicPartition id, RepairRequest request) {
+        return CompletableFuture.completedFuture(new RepairAnswer.Unavailable());
+    }
 
     /// Told of what comes, by one thread at a time, in order.
     interface Listener {

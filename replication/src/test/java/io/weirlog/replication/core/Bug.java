@@ -69,6 +69,8 @@ public enum Bug {
     TOPICS_OF_OLD_INDEX,
     /// KIP-207: a new leader judges reads by a watermark that still lags, and refuses readers that had caught up.
     READS_JUDGED_BY_OLD_WATERMARK,
+    /// L3: reports of damage lead to no repair.
+    DAMAGE_NOT_REPAIRED,
     /// R3: a leader gives final answers without a proof of leadership, also after it was replaced.
     LEADERSHIP_NOT_PROVED,
     /// A leader whose disk hangs keeps its partitions.

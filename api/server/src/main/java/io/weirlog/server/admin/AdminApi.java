@@ -47,6 +47,8 @@ import io.weirlog.v1.MeasureTopicsRequest;
 import io.weirlog.v1.MeasureTopicsResponse;
 import io.weirlog.v1.PlanReassignmentRequest;
 import io.weirlog.v1.PlanReassignmentResponse;
+import io.weirlog.v1.SkipLostRecordsRequest;
+import io.weirlog.v1.SkipLostRecordsResponse;
 import io.weirlog.v1.TopicSummary;
 import java.util.List;
 import java.util.OptionalInt;
@@ -69,6 +71,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
     private final TopicChanges changes;
     private final Reassignments reassignments;
     private final RecordDeletions deletions;
+    private final RecordSkips skips;
     private final TopicMeasures measures;
     private final NodeConfig.NewTopics newTopics;
     private final CreationQuota quota;
@@ -82,6 +85,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
             BrokerObservations observations,
             Partitions partitions,
             RecordDeletions deletions,
+            RecordSkips skips,
             NodeConfig.NewTopics newTopics,
             Executor executor) {
         this.topics = topics;
@@ -90,6 +94,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
         this.descriptions = new TopicDescriptions(topics, partitions);
         this.reassignments = new Reassignments(topics, partitions);
         this.deletions = deletions;
+        this.skips = skips;
         this.measures = new TopicMeasures(topics, observations);
         this.newTopics = newTopics;
         this.quota = new CreationQuota(topics);
@@ -154,6 +159,11 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> response) {
         deletions.deleteRecords(request, response);
+    }
+
+    @Override
+    public void skipLostRecords(SkipLostRecordsRequest request, StreamObserver<SkipLostRecordsResponse> response) {
+        skips.skip(request, response);
     }
 
     @Override

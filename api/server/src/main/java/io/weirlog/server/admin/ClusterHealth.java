@@ -5,6 +5,7 @@ import io.weirlog.metadata.PartitionImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
 import io.weirlog.server.explain.ClusterFinding;
+import io.weirlog.server.explain.DamageWords;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.PartitionCauses;
 import io.weirlog.server.explain.PartitionWords;
@@ -113,6 +114,15 @@ final class ClusterHealth {
     }
 
     private void addReplicas() {
+        var damaged = PartitionCauses.damaged(snapshot);
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_DAMAGED_REPLICAS,
+                "replica is damaged",
+                "replicas are damaged",
+                damaged.stream()
+                        .map(one -> one.partition() + " on broker " + one.replica())
+                        .toList(),
+                damaged.stream().limit(EXPLAINED_MAX).map(DamageWords::line).toList());
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FLAPPING_REPLICAS,
                 "broker has replicas that leave the in-sync sets and join them again and again",

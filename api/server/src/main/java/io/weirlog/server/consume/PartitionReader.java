@@ -4,6 +4,7 @@ import com.google.protobuf.Duration;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.request.AbortedBatches;
 import io.weirlog.server.request.LogBudget;
@@ -31,6 +32,7 @@ final class PartitionReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
 
+    private final TopicLookup topics;
     private final PartitionReads reads;
     private final ReadProblems problems;
     private final Unpacking unpacking;
@@ -38,6 +40,7 @@ final class PartitionReader {
     private final LogBudget budget = new LogBudget(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
 
     PartitionReader(TopicLookup topics, PartitionReads reads, int decompressedBytesMax) {
+        this.topics = topics;
         this.reads = reads;
         this.problems = new ReadProblems(topics);
         this.unpacking = new Unpacking(decompressedBytesMax);
@@ -155,6 +158,7 @@ final class PartitionReader {
                     .orElseGet(
                             () -> new Decoded.Failed(ServerProblems.overloaded("memory for records to be unpacked")));
         } catch (MalformedBatchException e) {
+            reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), topics.leader(id));
             budget.take(System.nanoTime())
                     .ifPresent(leftOut -> LOG.error(
                             "a batch of {} at or after offset {} cannot be decoded; {} more such reads were not logged",

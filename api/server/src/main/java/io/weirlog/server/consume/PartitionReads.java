@@ -1,11 +1,13 @@
 package io.weirlog.server.consume;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.AbortedTransaction;
 import io.weirlog.log.CorruptLogException;
 import io.weirlog.log.LogClosedException;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.storage.SystemLimitException;
@@ -13,6 +15,7 @@ import io.weirlog.replication.PartitionView;
 import io.weirlog.replication.Partitions;
 import io.weirlog.server.request.LogBudget;
 import io.weirlog.server.request.StillLeading;
+import io.weirlog.v1.Leader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +114,18 @@ public final class PartitionReads {
         return e instanceof CorruptLogException
                 ? new ReadRefusal.Corrupt()
                 : new ReadRefusal.StorageFailed("it cannot be read");
+    }
+
+    /// Reports batches that cannot be decoded. They came from this broker's replica, or were relayed from the leader.
+    void report(TopicPartition id, OffsetRange range, Optional<Leader> leader) {
+        partitions.damaged(id, range);
+        if (leader.isPresent() && !(view(id) instanceof PartitionView.Leading)) {
+            partitions.damagedAt(
+                    new BrokerId(leader.get().getBrokerId()),
+                    new LeaderEpoch(leader.get().getLeaderEpoch()),
+                    id,
+                    range);
+        }
     }
 
     /// Logs a failed read, also that of a slice which [#read] has returned. Clients repeat such reads without end,

@@ -2,6 +2,7 @@ package io.weirlog.server.coordinator;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.Offset;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.metadata.codec.MalformedRecordException;
@@ -87,6 +88,9 @@ final class RecordBatches {
                                 bytes.flip(), from.value(), slice.nextOffset().value());
                         readBatches(batches, decompressedBytesMax, replay);
                         from = slice.nextOffset();
+                    } catch (MalformedBatchException e) {
+                        log.repair().report(OffsetRange.at(from));
+                        throw e;
                     }
                 }
             }

@@ -57,11 +57,12 @@ public final class Explanations {
                 && (trouble instanceof ReplicaTrouble.OutOfService || trouble instanceof ReplicaTrouble.Silent);
     }
 
-    /// Partitions that brokers have said to be out of service there: the metadata may not show that.
+    /// Partitions that brokers have said to be out of service or damaged there: the metadata may not show that.
     private static List<TopicPartition> failed(Collection<BrokerReport> reports) {
         return reports.stream()
                 .flatMap(report -> report.replicas().entrySet().stream())
-                .filter(replica -> replica.getValue().outage().isPresent())
+                .filter(replica -> replica.getValue().outage().isPresent()
+                        || !replica.getValue().damage().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -83,7 +84,7 @@ public final class Explanations {
         return switch (finding) {
             case PartitionFinding.NoLeader _ -> 0;
             case PartitionFinding.TooFewInSync _ -> 1;
-            case PartitionFinding.AppendsRefused _ -> 2;
+            case PartitionFinding.AppendsRefused _, PartitionFinding.Damaged _ -> 2;
             case PartitionFinding.ReadersHeldBack _ -> 3;
             case PartitionFinding.OutOfSync replica -> replica.leads() ? 0 : 4;
             case PartitionFinding.AppendTimes _ -> 5;
@@ -105,7 +106,14 @@ public final class Explanations {
                 "topic " + topic.name() + " has "
                         + Words.count(topic.partitions().size(), "partition") + ": " + led + " with a leader, " + whole
                         + " with all replicas in sync",
-                partitions(snapshot, looked).stream()
+                partitions(
+                                snapshot,
+                                with(
+                                        looked,
+                                        failed(snapshot.answers().reports()).stream()
+                                                .filter(id -> id.topicId().equals(topic.id()))
+                                                .toList()))
+                        .stream()
                         .filter(finding -> !isAtWork(finding, now))
                         .toList(),
                 more);
@@ -158,6 +166,9 @@ public final class Explanations {
                     .filter(one -> one.replica().equals(broker))
                     .forEach(findings::add);
         }
+        PartitionCauses.damaged(snapshot).stream()
+                .filter(one -> one.replica().equals(broker))
+                .forEach(findings::add);
         findings.addAll(slow(snapshot, broker));
         // Why nobody else can take over.
         var check = snapshot.image().canStop(broker);

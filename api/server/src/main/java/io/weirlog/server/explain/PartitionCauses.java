@@ -76,11 +76,31 @@ public final class PartitionCauses {
         }
         LeaderlessPartitions.finding(snapshot, id).ifPresent(findings::add);
         tooFewInSync(snapshot, id, topic.get(), partition.get()).ifPresent(findings::add);
+        damaged(snapshot, id, partition.get().replicas().stream()).forEach(findings::add);
         for (var replica : partition.get().settledReplicas()) {
             outOfSync(snapshot, id, topic.get(), partition.get(), replica).ifPresent(findings::add);
         }
         readersHeldBack(snapshot, id, topic.get(), partition.get()).ifPresent(findings::add);
         return findings;
+    }
+
+    /// The damaged replicas that brokers have reported.
+    public static List<PartitionFinding.Damaged> damaged(Snapshot snapshot) {
+        return snapshot.answers().reports().stream()
+                .flatMap(report -> report.replicas().keySet().stream()
+                        .flatMap(id -> damaged(snapshot, id, Stream.of(report.broker()))))
+                .toList();
+    }
+
+    private static Stream<PartitionFinding.Damaged> damaged(
+            Snapshot snapshot, TopicPartition id, Stream<BrokerId> replicas) {
+        return replicas.flatMap(replica -> snapshot
+                .answers()
+                .replica(replica, id)
+                .map(report -> report.damage())
+                .filter(damage -> !damage.isEmpty())
+                .flatMap(damage -> snapshot.name(id).map(name -> new PartitionFinding.Damaged(name, replica, damage)))
+                .stream());
     }
 
     private static Optional<PartitionFinding> tooFewInSync(

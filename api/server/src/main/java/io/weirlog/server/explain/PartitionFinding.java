@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.server.internal.LogEnd;
 import io.weirlog.server.produce.RefusedAppends;
@@ -34,6 +35,14 @@ public sealed interface PartitionFinding extends Finding {
     record OutOfSync(
             PartitionName partition, BrokerId replica, boolean leads, Optional<Since> since, ReplicaTrouble trouble)
             implements PartitionFinding {}
+
+    /// A replica has damaged batches that are not repaired yet.
+    record Damaged(PartitionName partition, BrokerId replica, ReplicaDamage damage) implements PartitionFinding {
+        @Override
+        public Optional<Since> since() {
+            return Optional.empty();
+        }
+    }
 
     /// What keeps a replica from being in sync.
     sealed interface ReplicaTrouble {

@@ -34,6 +34,7 @@ public final class PartitionWords {
                         List.of(Commands.weirlog("topic describe", partition.topic())),
                         about(partition));
             case PartitionFinding.OutOfSync one -> outOfSync(one);
+            case PartitionFinding.Damaged one -> DamageWords.of(one);
             case PartitionFinding.ReadersHeldBack held -> heldBack(held);
             case PartitionFinding.AppendsRefused(var partition, var broker, var refusals) ->
                 new Telling(

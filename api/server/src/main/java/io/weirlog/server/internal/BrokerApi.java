@@ -6,20 +6,27 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.AwaitTopicRequest;
 import io.weirlog.internal.v1.AwaitTopicResponse;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
+import io.weirlog.internal.v1.Caller;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
 import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.LogRef;
 import io.weirlog.internal.v1.ObserveBrokerRequest;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
+import io.weirlog.internal.v1.ReadForRepairRequest;
+import io.weirlog.internal.v1.ReadForRepairResponse;
 import io.weirlog.internal.v1.ScrubReplicasRequest;
 import io.weirlog.internal.v1.ScrubReplicasResponse;
+import io.weirlog.internal.v1.SkipLostRequest;
+import io.weirlog.internal.v1.SkipLostResponse;
 import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.replication.Partitions;
 import io.weirlog.server.Broker;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// `weirlog.internal.v1.BrokerService`: translates.
 public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
@@ -29,14 +36,21 @@ public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
     private final NodeIdentity identity;
     private final MetadataFeed feed;
     private final Broker broker;
+    private final Partitions partitions;
     private final OwnReport report;
     private final OwnObservations observations;
 
     public BrokerApi(
-            NodeIdentity identity, MetadataFeed feed, Broker broker, OwnReport report, OwnObservations observations) {
+            NodeIdentity identity,
+            MetadataFeed feed,
+            Broker broker,
+            Partitions partitions,
+            OwnReport report,
+            OwnObservations observations) {
         this.identity = identity;
         this.feed = feed;
         this.broker = broker;
+        this.partitions = partitions;
         this.report = report;
         this.observations = observations;
     }
@@ -98,6 +112,42 @@ public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
                 request.getPartitionsList());
         response.onNext(ScrubReplicasResponse.newBuilder().setScrub(scrub).build());
         response.onCompleted();
+    }
+
+    @Override
+    public void readForRepair(ReadForRepairRequest request, StreamObserver<ReadForRepairResponse> response) {
+        answer(
+                request.getCaller(),
+                request.getLog(),
+                response,
+                id -> RepairMessages.read(request)
+                        .map(wanted -> RepairMessages.message(partitions.readForRepair(id, wanted))));
+    }
+
+    @Override
+    public void skipLost(SkipLostRequest request, StreamObserver<SkipLostResponse> response) {
+        answer(
+                request.getCaller(),
+                request.getLog(),
+                response,
+                id -> RepairMessages.range(request.getWithin())
+                        .map(within -> SkipLostResponse.newBuilder()
+                                .addAllSkipped(RepairMessages.spans(partitions.skipLost(id, within)))
+                                .build()));
+    }
+
+    /// @param answer empty if the request is invalid
+    private <T> void answer(
+            Caller caller, LogRef log, StreamObserver<T> response, Function<TopicPartition, Optional<T>> answer) {
+        var problem = identity.check(caller);
+        var found = partition(log).filter(_ -> problem.isEmpty()).flatMap(answer);
+        if (found.isPresent()) {
+            response.onNext(found.get());
+            response.onCompleted();
+        } else {
+            response.onError(Problems.toStatus(problem.orElseGet(
+                    () -> ServerProblems.invalidRequest("the request names no partition, or no offsets"))));
+        }
     }
 
     /// Empty if it names none.

@@ -48,13 +48,14 @@ public final class OwnReplicas {
         this.appends = appends;
     }
 
-    /// Also of those that are out of service here, and of those whose appends are slow. May wait for the partitions'
-    /// owners, though not for long.
+    /// Also of those that are out of service or damaged here, and of those whose appends are slow. May wait for the
+    /// partitions' owners, though not for long.
     Map<TopicPartition, ReplicaReport> of(Collection<TopicPartition> wanted) {
         var asked = new LinkedHashSet<>(wanted);
         asked.addAll(appends.slowest().slowerThan(SLOW_MIN, SLOW_MAX));
         partitions.ids().stream()
-                .filter(id -> partitions.view(id).orElse(null) instanceof PartitionView.Failed)
+                .filter(id -> partitions.view(id).orElse(null) instanceof PartitionView.Failed
+                        || !partitions.damage(id).isEmpty())
                 .limit(FAILED_MAX)
                 .forEach(asked::add);
         var image = topics.image();
@@ -75,7 +76,8 @@ public final class OwnReplicas {
                                 lags(id),
                                 Optional.ofNullable(open.get(id)),
                                 refused,
-                                appends.slowest().of(id)));
+                                appends.slowest().of(id),
+                                partitions.damage(id)));
             }
         }
         return reports;

@@ -1,6 +1,7 @@
 package io.weirlog.server.internal;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.server.produce.RefusedAppends;
 import io.weirlog.server.request.SlowestAppends;
@@ -20,7 +21,8 @@ public record ReplicaReport(
         Map<BrokerId, ReplicaLag> lags,
         Optional<OpenTransaction> open,
         Optional<RefusedAppends.Refusals> refused,
-        Optional<SlowestAppends.Slowest> slowest) {
+        Optional<SlowestAppends.Slowest> slowest,
+        ReplicaDamage damage) {
     /// Why it serves nothing.
     public record Outage(End end, String message) {}
 

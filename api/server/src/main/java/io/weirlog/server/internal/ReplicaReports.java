@@ -8,6 +8,7 @@ import io.weirlog.internal.v1.OutageKind;
 import io.weirlog.internal.v1.RefusedAppends;
 import io.weirlog.internal.v1.ReplicaState;
 import io.weirlog.internal.v1.SlowestAppend;
+import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.server.internal.ReplicaReport.End;
 import io.weirlog.server.internal.ReplicaReport.Outage;
@@ -60,7 +61,12 @@ final class ReplicaReports {
                         .setAppendMicros(micros(slowest.append()))
                         .setReplicateMicros(micros(slowest.replicate()))
                         .setRespondMicros(micros(slowest.respond()))));
-        return message.build();
+        return message.addAllDamaged(RepairMessages.spans(report.damage().offsets()))
+                .addAllLost(RepairMessages.spans(report.damage().lost()))
+                .addAllUnansweredBrokerIds(report.damage().unanswered().stream()
+                        .map(BrokerId::value)
+                        .toList())
+                .build();
     }
 
     static ReplicaReport read(ReplicaState message) {
@@ -75,7 +81,14 @@ final class ReplicaReports {
                                 ReplicaLag::max)),
                 message.hasOpenTransaction() ? Optional.of(open(message.getOpenTransaction())) : Optional.empty(),
                 message.hasRefused() ? Optional.of(refused(message.getRefused())) : Optional.empty(),
-                message.hasSlowest() ? Optional.of(slowest(message.getSlowest())) : Optional.empty());
+                message.hasSlowest() ? Optional.of(slowest(message.getSlowest())) : Optional.empty(),
+                new ReplicaDamage(
+                        RepairMessages.ranges(message.getDamagedList()),
+                        RepairMessages.ranges(message.getLostList()),
+                        message.getUnansweredBrokerIdsList().stream()
+                                .filter(id -> id >= 0)
+                                .map(BrokerId::new)
+                                .toList()));
     }
 
     private static End end(OutageKind kind) {

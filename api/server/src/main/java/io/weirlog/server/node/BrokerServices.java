@@ -21,6 +21,7 @@ import io.weirlog.server.admin.ClusterApi;
 import io.weirlog.server.admin.ExplainApi;
 import io.weirlog.server.admin.FlappingReplicas;
 import io.weirlog.server.admin.RecordDeletions;
+import io.weirlog.server.admin.RecordSkips;
 import io.weirlog.server.admin.Snapshots;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.config.NodeConfig;
@@ -34,6 +35,7 @@ import io.weirlog.server.internal.BrokerApi;
 import io.weirlog.server.internal.BrokerObservations;
 import io.weirlog.server.internal.BrokerReports;
 import io.weirlog.server.internal.Inquiry;
+import io.weirlog.server.internal.LostOffsets;
 import io.weirlog.server.internal.MetadataSpread;
 import io.weirlog.server.internal.NodeIdentity;
 import io.weirlog.server.internal.NodeVersions;
@@ -194,7 +196,7 @@ final class BrokerServices implements AutoCloseable {
         var rates = parts.opened(new TopicRates(partitions, relay.timers()));
         var own = new OwnObservations(partitions, storage.reserve(), rates, connections.clients());
         var observations = new BrokerObservations(identity, own, inquiry);
-        forNodes.add(new BrokerApi(identity, metadata.feed(), broker, report, own).bindService());
+        forNodes.add(new BrokerApi(identity, metadata.feed(), broker, partitions, report, own).bindService());
         var versions = new NodeVersions(identity, metadata.controllers(), metadata.connections(), executor);
         var flapping = new FlappingReplicas(System::nanoTime);
         followers.add(flapping);
@@ -208,6 +210,7 @@ final class BrokerServices implements AutoCloseable {
                 observations,
                 partitions,
                 new RecordDeletions(topics, partitions, executor, Optional.of(relay)),
+                new RecordSkips(topics, new LostOffsets(identity, partitions, inquiry)),
                 config.newTopics(),
                 executor);
         var quorum = metadata.quorumService();

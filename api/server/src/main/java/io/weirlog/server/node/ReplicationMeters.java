@@ -7,9 +7,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.replication.BadInput;
 import io.weirlog.replication.PartitionStatus;
 import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.replication.ReplicationStats;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.server.ChangingGauge;
@@ -22,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -83,6 +86,19 @@ final class ReplicationMeters implements AutoCloseable {
                 "weirlog.replication.follower.read.bytes",
                 "Read by consumers from partitions that other brokers lead",
                 ReplicationStats::followerReadBytes);
+        counter(
+                "weirlog.repair.segments",
+                "Damaged segments that were repaired here",
+                ReplicationStats::repairedSegments);
+        counter("weirlog.repair.bytes", "Fetched from other replicas for repairs", ReplicationStats::repairBytes);
+        damaged(
+                "weirlog.partitions.damaged",
+                "Replicas here with damage that is not repaired yet",
+                ReplicaDamage::offsets);
+        damaged(
+                "weirlog.partitions.unrepairable",
+                "Replicas here with damaged offsets that no other replica has supplied",
+                ReplicaDamage::lost);
         for (var kind : BadInput.values()) {
             meters.add(FunctionCounter.builder(
                             "weirlog.replication.refused", partitions.replicationStats(), stats -> stats.refused(kind))
@@ -109,6 +125,17 @@ final class ReplicationMeters implements AutoCloseable {
                         name,
                         partitions,
                         held -> held.statuses().stream().filter(condition).count())
+                .description(description)
+                .register(registry));
+    }
+
+    private void damaged(String name, String description, Function<ReplicaDamage, List<OffsetRange>> offsets) {
+        meters.add(Gauge.builder(
+                        name,
+                        partitions,
+                        held -> held.ids().stream()
+                                .filter(id -> !offsets.apply(held.damage(id)).isEmpty())
+                                .count())
                 .description(description)
                 .register(registry));
     }

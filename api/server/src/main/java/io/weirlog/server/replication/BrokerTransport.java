@@ -1,20 +1,25 @@
 package io.weirlog.server.replication;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.FollowInitial;
 import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.log.DelayedTasks;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.metadata.BrokerImage;
 import io.weirlog.metadata.Endpoint;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToLeader;
 import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.internal.RepairCalls;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.wire.BufferSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -38,6 +43,7 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
     private final boolean secured;
     private final GrpcStreams calls;
     private final FrameStreams frames;
+    private final RepairCalls repairs;
     private final Set<BrokerId> onlyCalls = ConcurrentHashMap.newKeySet();
 
     /// @param brokers what the metadata know of a broker
@@ -56,6 +62,7 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
         this.threads = threads;
         this.secured = tls.isOn();
         this.calls = new GrpcStreams(tls, messageBytesMax, buffers);
+        this.repairs = new RepairCalls(identity, tls, messageBytesMax);
         this.frames = new FrameStreams(threads, messageBytesMax);
     }
 
@@ -82,7 +89,16 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<RepairAnswer> fetch(BrokerId replica, TopicPartition id, RepairRequest request) {
+        return brokers.apply(replica)
+                .flatMap(addresses)
+                .map(address -> repairs.fetch(replica, address, id, request))
+                .orElseGet(() -> CompletableFuture.completedFuture(new RepairAnswer.Unavailable()));
+    }
+
+    @Override
     public void close() {
+        repairs.close();
         calls.close();
     }
 

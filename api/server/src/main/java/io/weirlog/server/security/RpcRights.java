@@ -80,6 +80,10 @@ final class RpcRights {
                         request -> topics(
                                 DESCRIBE, request.getPartitionsList().stream().map(PartitionRef::getTopic))),
                 Rpc.changing(
+                        AdminServiceGrpc.getSkipLostRecordsMethod(),
+                        "DELETE topic",
+                        request -> topics(DELETE, Stream.of(request.getTopic()))),
+                Rpc.changing(
                         AdminServiceGrpc.getDeleteRecordsMethod(),
                         "DELETE topic for each",
                         request -> topics(

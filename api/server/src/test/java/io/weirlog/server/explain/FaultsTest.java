@@ -8,6 +8,7 @@ import static io.weirlog.server.explain.Scene.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.server.internal.ReplicaReport;
 import io.weirlog.server.internal.Vitals;
@@ -24,7 +25,13 @@ import org.junit.jupiter.api.Test;
 /// What can go wrong with brokers, disks and partitions: the first finding names the cause, and since when.
 class FaultsTest {
     private static final ReplicaReport WELL = new ReplicaReport(
-            Optional.empty(), Optional.of("/data/a"), Map.of(), Optional.empty(), Optional.empty(), Optional.empty());
+            Optional.empty(),
+            Optional.of("/data/a"),
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            ReplicaDamage.NONE);
 
     private final Scene scene = new Scene(Map.of("min.insync.replicas", "2"));
 
@@ -72,7 +79,8 @@ class FaultsTest {
                 Map.of(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                ReplicaDamage.NONE);
         scene.becomes(Optional.of(ONE), ONE, TWO)
                 .says(ONE, WELL)
                 .says(TWO, WELL)
@@ -120,7 +128,8 @@ class FaultsTest {
                 Map.of(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                ReplicaDamage.NONE);
     }
 
     @Test
@@ -131,7 +140,8 @@ class FaultsTest {
                 Map.of(TWO, new ReplicaLag(0, 0), THREE, new ReplicaLag(3_012, 125_000)),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                ReplicaDamage.NONE);
         scene.becomes(Optional.of(ONE), ONE, TWO)
                 .says(ONE, leader)
                 .says(TWO, WELL)
@@ -189,7 +199,8 @@ class FaultsTest {
                         Map.of(),
                         Optional.empty(),
                         Optional.of(refused),
-                        Optional.of(slowest)));
+                        Optional.of(slowest),
+                        ReplicaDamage.NONE));
         var explained = Explanations.append(scene.snapshot(), ORDERS);
         var told = first(explained, FindingKind.FINDING_KIND_APPENDS_REFUSED);
         assertEquals("too large", told.cause());
@@ -211,7 +222,8 @@ class FaultsTest {
                         Map.of(),
                         Optional.of(open),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        ReplicaDamage.NONE));
         var told = first(
                 Explanations.partition(
                         scene.snapshot()

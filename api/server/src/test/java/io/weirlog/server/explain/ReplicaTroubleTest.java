@@ -8,6 +8,7 @@ import static io.weirlog.server.explain.Scene.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.server.internal.ReplicaReport;
 import io.weirlog.server.internal.ReplicaReport.End;
 import io.weirlog.v1.FindingKind;
@@ -28,7 +29,8 @@ class ReplicaTroubleTest {
                 Map.of(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                ReplicaDamage.NONE);
     }
 
     private List<Telling> found() {
@@ -127,7 +129,8 @@ class ReplicaTroubleTest {
                                 Map.of(),
                                 Optional.of(new ReplicaReport.OpenTransaction(7, 99, appended)),
                                 Optional.empty(),
-                                Optional.empty()));
+                                Optional.empty(),
+                                ReplicaDamage.NONE));
         var topic = scene.snapshot().image().topic("orders").orElseThrow();
         return Explanations.topic(scene.snapshot(), topic, List.of(ORDERS), 0, LATER)
                 .findings();

@@ -1,0 +1,67 @@
+package io.weirlog.server.explain;
+
+import io.weirlog.log.OffsetRange;
+import io.weirlog.v1.FindingKind;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// A damaged replica, in words.
+public final class DamageWords {
+    private static final int RANGES_NAMED_MAX = 5;
+
+    private DamageWords() {}
+
+    static Telling of(PartitionFinding.Damaged one) {
+        var partition = one.partition();
+        var lost = one.damage().lost();
+        var unanswered = one.damage().unanswered();
+        var askFirst = unanswered.isEmpty()
+                ? ""
+                : "First start " + Words.brokers(unanswered)
+                        + ", in version 0.3.0 or later: a good copy may be there. ";
+        return new Telling(
+                FindingKind.FINDING_KIND_REPLICA_DAMAGED,
+                "the replica of " + partition + " on broker " + one.replica() + " is damaged at the offsets "
+                        + ranges(one.damage().offsets()),
+                cause(one),
+                lost.isEmpty()
+                        ? "Wait. If it stays so, look at the log of the broker. Check its disk."
+                        : askFirst + "If no good copy exists, skip these offsets: their records are lost then.",
+                lost.isEmpty()
+                        ? List.of()
+                        : List.of(Commands.line(
+                                "topic skip-lost",
+                                List.of(partition.topic()),
+                                "--partition " + partition.partition() + " --first "
+                                        + lost.getFirst().from() + " --last "
+                                        + (lost.getLast().to().value() - 1))),
+                Map.of(
+                        "topic", partition.topic(),
+                        "partition", Integer.toString(partition.partition()),
+                        "broker_id", one.replica().toString()));
+    }
+
+    /// One line for `cluster health`.
+    public static String line(PartitionFinding.Damaged one) {
+        return one.partition() + " on broker " + one.replica() + ", offsets "
+                + ranges(one.damage().offsets()) + ": " + cause(one);
+    }
+
+    private static String cause(PartitionFinding.Damaged one) {
+        var damage = one.damage();
+        if (damage.lost().isEmpty()) {
+            return "it is being repaired from the other replicas";
+        }
+        return "no replica has supplied a good copy of the offsets " + ranges(damage.lost())
+                + (damage.unanswered().isEmpty() ? "" : "; no answer came from " + Words.brokers(damage.unanswered()));
+    }
+
+    private static String ranges(List<OffsetRange> ranges) {
+        return ranges.stream()
+                        .limit(RANGES_NAMED_MAX)
+                        .map(OffsetRange::toString)
+                        .collect(Collectors.joining(", "))
+                + (ranges.size() > RANGES_NAMED_MAX ? ", ..." : "");
+    }
+}

@@ -1,0 +1,33 @@
+package io.weirlog.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Passes on where a step of a log has met damage. Thread-safe.
+final class DamageReports {
+    /// Of those that come while the log is opened; reads report the others again.
+    private static final int EARLY_MAX = 16;
+
+    private final List<OffsetRange> early = new ArrayList<>();
+    private @Nullable Consumer<OffsetRange> listener;
+
+    void report(DamagedLogException damage) {
+        damage.suspect().ifPresent(this::report);
+    }
+
+    synchronized void report(OffsetRange range) {
+        if (listener != null) {
+            listener.accept(range);
+        } else if (early.size() < EARLY_MAX) {
+            early.add(range);
+        }
+    }
+
+    synchronized void listen(Consumer<OffsetRange> newListener) {
+        listener = newListener;
+        early.forEach(newListener);
+        early.clear();
+    }
+}

@@ -1,0 +1,168 @@
+package io.weirlog.log;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// The directory of a log that damage keeps from being opened (L3). It can be repaired, and it supplies its sound
+/// batches to the repairs of other replicas. It serves no reader: its producers and transactions are unknown.
+///
+/// Its view ends at the synced offset. The repair of the last segment keeps the sound batches that follow.
+public final class DamagedLog implements AutoCloseable {
+    private final LogContext context;
+    private final LogState state;
+    private final LogRepair repair;
+    private final boolean wasClosedCleanly;
+
+    private DamagedLog(LogContext context, LogView view) throws IOException {
+        this.context = context;
+        this.state = new LogState(context.identity(), view);
+        this.wasClosedCleanly =
+                CleanShutdownMarker.read(context.storage(), context.directory()).isPresent();
+        var firstDirty = CleanerOffsetFile.read(context.storage(), context.directory());
+        this.repair = new LogRepair(context, state, new Target(new DroppedDeletes(context, state, firstDirty)));
+    }
+
+    /// Empty if the log lacks its epochs or its first segment: then nothing says which batches belong to it.
+    public static Optional<DamagedLog> open(
+            Storage storage, Path directory, PartitionIdentity identity, LogConfig config) throws IOException {
+        var context = new LogContext(storage, directory, identity, config, DelayedTasks.AT_ONCE);
+        var view = load(context);
+        return view.isPresent() ? Optional.of(new DamagedLog(context, view.get())) : Optional.empty();
+    }
+
+    private static Optional<LogView> load(LogContext context) throws IOException {
+        var storage = context.storage();
+        var all = storage.list(context.directory()).stream()
+                .flatMap(name ->
+                        LogFileNames.baseOffset(name, LogFileNames.LOG).stream().boxed())
+                .toList();
+        var epochs = EpochFile.read(storage, context.directory());
+        if (all.isEmpty() || epochs.isEmpty()) {
+            return Optional.empty();
+        }
+        var start = LogStartFile.read(storage, context.directory()).orElse(all.getFirst());
+        var end = Math.max(
+                start, LogRecovery.syncedEnd(context, all, CleanShutdownMarker.read(storage, context.directory())));
+        if (all.getFirst() > start) {
+            return Optional.empty();
+        }
+        var bases = all.stream().filter(base -> base <= end).toList();
+        var segments = new Segment[bases.size()];
+        for (var i = 0; i < segments.length; i++) {
+            var sizeBytes = storage.sizeBytes(context.segmentFile(bases.get(i), LogFileNames.LOG));
+            segments[i] = Segment.completed(
+                    context,
+                    bases.get(i),
+                    (int) Math.min(sizeBytes, Integer.MAX_VALUE),
+                    i + 1 < segments.length ? bases.get(i + 1) : end);
+        }
+        var view = LogView.of(
+                segments,
+                end,
+                segments[segments.length - 1].completedBytes(),
+                epochs.get().from(new Offset(start)));
+        return Optional.of(view.startingAt(start, view.segmentIndexOf(start)));
+    }
+
+    public LogRepair repair() {
+        return repair;
+    }
+
+    /// Closes it, and has the next opening take the damage at an offset for a torn end. For a replica whose leader
+    /// does not have these offsets: it would truncate them anyway.
+    public void closeAndGiveUp(Offset from) throws IOException {
+        close();
+        var synced = new SyncedOffsetFile(context.storage(), context.directory());
+        try {
+            synced.lowerTo(from.value());
+        } finally {
+            synced.close();
+        }
+        CleanShutdownMarker.delete(context.storage(), context.directory());
+    }
+
+    @Override
+    public void close() {
+        if (state.close()) {
+            leave(state.view());
+        }
+    }
+
+    private static void leave(LogView view) {
+        for (var i = 0; i < view.segmentCount(); i++) {
+            view.segment(i).leave();
+        }
+    }
+
+    /// Nothing but the repair changes these files.
+    private final class Target implements RepairTarget {
+        private final DroppedDeletes deletes;
+
+        Target(DroppedDeletes deletes) {
+            this.deletes = deletes;
+        }
+
+        @Override
+        public boolean hasTail(LogView view, int index) {
+            return !wasClosedCleanly && index == view.segmentCount() - 1;
+        }
+
+        @Override
+        public boolean isRecovered() {
+            return false;
+        }
+
+        @Override
+        public DroppedDeletes deletes() {
+            return deletes;
+        }
+
+        /// The next opening scans the last segment, and makes its transaction index anew.
+        @Override
+        public long uncleanedFrom(Offset highWatermark) {
+            return state.view().active().baseOffset();
+        }
+
+        @Override
+        public void closeSegmentsBefore(long end) {
+            // No segment takes batches.
+        }
+
+        @Override
+        public boolean tryLock() {
+            return true;
+        }
+
+        @Override
+        public void unlock() {
+            // No compaction runs.
+        }
+
+        @Override
+        public void sync() {
+            // The view has synced batches only.
+        }
+
+        @Override
+        public void markDirtyFrom(long offset) throws IOException {
+            if (offset < CleanerOffsetFile.read(context.storage(), context.directory())) {
+                CleanerOffsetFile.write(context.storage(), context.directory(), offset);
+            }
+        }
+
+        @Override
+        public boolean replace(Segment old, long endOffset, CleanedSegment repaired) throws IOException {
+            state.checkOpen();
+            var before = state.view();
+            SegmentSwap.moveFiles(context, List.of(old), new LogFileNames.SwapRange(old.baseOffset(), endOffset));
+            DeletedSegment.unlinkLater(context, old.baseOffset(), 0);
+            state.publish(load(context).orElseThrow(() -> new IOException(context.directory() + " has lost files")));
+            leave(before);
+            return true;
+        }
+    }
+}

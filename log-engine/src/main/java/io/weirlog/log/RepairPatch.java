@@ -1,0 +1,200 @@
+package io.weirlog.log;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.storage.Storage;
+import io.weirlog.record.CheckedBatches;
+import io.weirlog.record.MalformedBatchException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the batches that other replicas supply for the holes of one segment, in a file of its own. The segment is
+/// written anew only when all of them are there.
+final class RepairPatch implements AutoCloseable {
+    private final LogContext context;
+    private final LogView view;
+    private final List<OffsetRange> holes;
+    private final long ownDeletesEnd;
+    private final long uncleanedFrom;
+    private final boolean hasGaps;
+    private final Path path;
+
+    /// The offsets that it replaces, ascending.
+    private List<OffsetRange> ranges;
+
+    private RepairScope scope = RepairScope.HOLES;
+    private long otherDeletesEnd;
+    /// It has everything before this offset.
+    private long next;
+
+    private long sizeBytes;
+    private Storage.@Nullable WritableFile file;
+
+    /// @param holes of one segment, ascending
+    RepairPatch(LogContext context, LogView view, RepairTarget target, List<OffsetRange> holes, long uncleanedFrom) {
+        this.context = context;
+        this.view = view;
+        this.holes = withDeletedFront(holes);
+        this.ranges = this.holes;
+        this.ownDeletesEnd = target.deletes().end().value();
+        this.uncleanedFrom = uncleanedFrom;
+        this.hasGaps = context.offsetsMayHaveGaps();
+        this.path = context.file(LogFileNames.REPAIR_PATCH);
+        this.next = view.logStartOffset();
+    }
+
+    /// Nobody has to supply the offsets before the log's start. Their epochs are forgotten, so a placeholder fits only
+    /// at the front of the segment.
+    private List<OffsetRange> withDeletedFront(List<OffsetRange> found) {
+        var joined = new ArrayList<OffsetRange>();
+        for (var hole : found) {
+            if (hole.from().value() < view.logStartOffset()) {
+                joined.clear();
+                joined.add(OffsetRange.of(baseOf(hole.from().value()), hole.to().value()));
+            } else {
+                joined.add(hole);
+            }
+        }
+        return List.copyOf(joined);
+    }
+
+    private long baseOf(long offset) {
+        return view.segment(view.segmentIndexOf(offset)).baseOffset();
+    }
+
+    List<OffsetRange> ranges() {
+        return ranges;
+    }
+
+    RepairScope scope() {
+        return scope;
+    }
+
+    /// Up to where the replica that has widened the scope lacks deletes.
+    long otherDeletesEnd() {
+        return otherDeletesEnd;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    private Optional<OffsetRange> current() {
+        return ranges.stream().filter(range -> range.to().value() > next).findFirst();
+    }
+
+    /// Empty once it has everything.
+    Optional<RepairRequest> wanted() {
+        return current().map(range -> {
+            var from = new Offset(Math.max(next, range.from().value()));
+            var epoch = view.epochs().epochAt(from).orElse(new LeaderEpoch(0));
+            var to = Math.min(
+                    range.to().value(), view.endOfEpoch(epoch).endOffset().value());
+            return new RepairRequest(OffsetRange.of(from.value(), to), epoch, hasGaps && from.value() < uncleanedFrom);
+        });
+    }
+
+    /// Gives up the wanted offsets before `end`.
+    void skip(Offset end) {
+        next = Math.min(end.value(), wanted().orElseThrow().range().to().value());
+    }
+
+    /// Takes the answer to [#wanted]; false if it does not fit, and then nothing has changed.
+    boolean accept(RepairAnswer.Batches answer) throws IOException {
+        var request = wanted().orElseThrow();
+        var end = answer.next();
+        if (!end.isAfter(request.range().from()) || end.isAfter(request.range().to())) {
+            return false;
+        }
+        var otherEnd = answer.droppedDeletesEnd().value();
+        if (scope != RepairScope.HOLES && otherEnd != otherDeletesEnd) {
+            return false;
+        }
+        var needed = RepairScope.of(holes.getFirst().from().value(), ownDeletesEnd, otherEnd);
+        if (hasGaps && scope != needed) {
+            widen(needed, otherEnd);
+            return true;
+        }
+        List<ByteBuffer> batches;
+        try {
+            batches = validated(answer.bytes().duplicate(), request, end.value());
+        } catch (MalformedBatchException e) {
+            return false;
+        }
+        for (var batch : batches) {
+            write(batch);
+        }
+        next = end.value();
+        return true;
+    }
+
+    private void widen(RepairScope needed, long otherEnd) {
+        var all = holes.getFirst().span(holes.getLast());
+        var also = needed == RepairScope.FROM_START
+                ? view.segment(0).baseOffset()
+                : view.endOffset(view.segmentIndexOf(ownDeletesEnd - 1)) - 1;
+        ranges = List.of(all.span(OffsetRange.at(new Offset(also))));
+        scope = needed;
+        otherDeletesEnd = otherEnd;
+        next = view.logStartOffset();
+        sizeBytes = 0;
+    }
+
+    private List<ByteBuffer> validated(ByteBuffer bytes, RepairRequest request, long end)
+            throws MalformedBatchException {
+        var from = request.range().from().value();
+        // A log may begin within a batch.
+        var lowest =
+                from == view.logStartOffset() ? current().orElseThrow().from().value() : from;
+        var batches = new ArrayList<ByteBuffer>();
+        var checked = new CheckedBatches(bytes, from, Long.MAX_VALUE);
+        var reached = from;
+        while (checked.hasNext()) {
+            var batch = checked.next();
+            var fits = batch.baseOffset() >= lowest
+                    && batch.nextOffset() <= end
+                    && batch.leaderEpoch() == request.epoch().value();
+            // This log has never had a batch that overlaps its own. Records of another epoch are never left out: the
+            // checkpoint of epochs has no checksum, and may be what is damaged.
+            var mayBeLeftOut = batch.recordCount() == 0
+                    || (hasGaps && batch.leaderEpoch() == request.epoch().value());
+            if (batch.nextOffset() <= from || (!hasGaps && batch.baseOffset() > reached) || !(fits || mayBeLeftOut)) {
+                throw new MalformedBatchException(batch + " does not continue offset " + reached);
+            }
+            if (fits) {
+                batches.add(batch.slice());
+            }
+            reached = batch.nextOffset();
+        }
+        if (!hasGaps && reached < end) {
+            throw new MalformedBatchException("the batches end at offset " + reached + ", not at " + end);
+        }
+        return batches;
+    }
+
+    private void write(ByteBuffer batch) throws IOException {
+        if (file == null) {
+            file = context.storage().openForWrite(path);
+        }
+        var bytes = batch.remaining();
+        file.write(sizeBytes, batch);
+        sizeBytes += bytes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (file != null) {
+            file.close();
+            context.storage().delete(path);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.weirlog.log;
+
+import io.weirlog.common.Offset;
+import io.weirlog.record.BatchRewriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One read of a log for the repair of another replica, from one segment.
+final class RepairRead {
+    private final LogContext context;
+    private final LogView view;
+    private final RepairTarget target;
+    private final RepairRequest request;
+    private final long from;
+    private final BatchRewriter rewriter = new BatchRewriter();
+
+    RepairRead(LogContext context, LogView view, RepairTarget target, RepairRequest request) {
+        this.context = context;
+        this.view = view;
+        this.target = target;
+        this.request = request;
+        this.from = request.range().from().value();
+    }
+
+    /// See [LogRepair#read].
+    RepairAnswer answer(int bytesMax) throws IOException {
+        if (from < view.logStartOffset()) {
+            return new RepairAnswer.Deleted(new Offset(view.logStartOffset()));
+        }
+        var epochEnd = view.endOfEpoch(request.epoch());
+        var to = Math.min(epochEnd.endOffset().value(), request.range().to().value());
+        if (view.epochs().startOf(request.epoch()).isEmpty() || from >= Math.min(to, view.logEndOffset())) {
+            return new RepairAnswer.Absent();
+        }
+        var index = view.segmentIndexOf(from);
+        to = Math.min(to, view.endOffset(index));
+        if (request.mayBeCleaned()) {
+            to = Math.min(to, view.firstOpenTransaction().orElse(to));
+        }
+        if (from >= to) {
+            return new RepairAnswer.Declined();
+        }
+        if (!view.segment(index).retain()) {
+            return new RepairAnswer.Unavailable();
+        }
+        try {
+            return read(index, to, bytesMax);
+        } finally {
+            view.segment(index).release();
+        }
+    }
+
+    private RepairAnswer read(int index, long to, int bytesMax) throws IOException {
+        var aborted = new ArrayList<AbortedTransaction>();
+        if (request.mayBeCleaned() && target.isRecovered() && !LogReader.collectAborted(view, from, to, aborted)) {
+            return new RepairAnswer.Unavailable();
+        }
+        var transactions = new KnownTransactions(List.of(), aborted);
+        var cursor = cursorAtFrom(index);
+        var found = new ByteArrayOutputStream();
+        var next = from;
+        while (next < to && found.size() < bytesMax && cursor.next()) {
+            var hole = cursor.hole();
+            if (hole.isPresent()) {
+                context.damage().report(hole.get());
+                if (hole.get().to().value() <= from) {
+                    continue;
+                }
+                return next == from ? new RepairAnswer.Damaged(hole.get().to()) : batches(found, next);
+            }
+            var batch = cursor.batch();
+            if (batch.baseOffset() >= to) {
+                next = to;
+            } else if (batch.nextOffset() > from) {
+                if (request.mayBeCleaned() && batch.isTransactional() && !target.isRecovered()) {
+                    break;
+                }
+                var bytes = transactions.isAborted(batch) ? rewriter.empty(batch) : batch.slice();
+                var copy = new byte[bytes.remaining()];
+                bytes.get(copy);
+                found.writeBytes(copy);
+                next = Math.min(to, batch.nextOffset());
+            }
+        }
+        return next == from ? new RepairAnswer.Unavailable() : batches(found, next);
+    }
+
+    private RepairAnswer batches(ByteArrayOutputStream found, long next) {
+        // Asked after the view was taken: compaction notes a dropped delete before it replaces the segment.
+        return new RepairAnswer.Batches(
+                ByteBuffer.wrap(found.toByteArray()),
+                new Offset(next),
+                target.deletes().end());
+    }
+
+    private SalvageCursor cursorAtFrom(int index) throws IOException {
+        var cursor = new SalvageCursor(context, view, index, target.hasTail(view, index));
+        if (target.isRecovered()) {
+            try (var headers = SegmentLookup.in(view, index).walkFrom(from)) {
+                if (headers.startPosition() > 0 && headers.next()) {
+                    headers.validateCrc(); // The index entry confirms the base offset only with a valid delta.
+                    cursor.seek(headers.position(), headers.header().baseOffset());
+                }
+            } catch (DamagedLogException e) {
+                context.damage().report(e); // The cursor finds its way from the front.
+            }
+        }
+        return cursor;
+    }
+}

@@ -1,0 +1,37 @@
+package io.weirlog.log;
+
+import io.weirlog.common.Offset;
+import java.io.IOException;
+
+/// The steps of a repair that differ between an open log and one that cannot be opened ([DamagedLog]).
+interface RepairTarget {
+    /// Whether a segment of the view may have unsynced batches beyond the view's end offset.
+    boolean hasTail(LogView view, int index);
+
+    /// Whether the indexes and the open transactions of the view are known.
+    boolean isRecovered();
+
+    DroppedDeletes deletes();
+
+    /// Compaction has not touched the offsets from here on.
+    ///
+    /// @param highWatermark as far as the caller knows it
+    long uncleanedFrom(Offset highWatermark);
+
+    /// Makes the offsets before `end` part of segments that take no more batches. By the owner.
+    void closeSegmentsBefore(long end) throws IOException;
+
+    /// Excludes compaction, which writes files of the same names; false if it is running.
+    boolean tryLock();
+
+    void unlock();
+
+    /// Makes the log durable: a replaced segment counts as synced, and so do all before it.
+    void sync() throws IOException;
+
+    /// Has compaction look again at everything from an offset on. By the owner.
+    void markDirtyFrom(long offset) throws IOException;
+
+    /// Swaps a segment, crash-safely; false if the log no longer has it. By the owner.
+    boolean replace(Segment old, long endOffset, CleanedSegment repaired) throws IOException;
+}

@@ -1,0 +1,249 @@
+package io.weirlog.log;
+
+import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// Walks over a segment that may be damaged, and divides its offsets into sound batches and holes.
+///
+/// A sound batch has a valid CRC, the epoch of its offset, and offsets that fit its neighbours. After damage the walk
+/// continues at the first sound batch that one of these leads to:
+///
+/// 1. the lengths of the damaged batches,
+/// 2. the CRC of the damaged batch, if only its length is wrong,
+/// 3. the offset index.
+///
+/// It never searches the bytes for a header, because a record's value may contain batches.
+final class SalvageCursor {
+    private static final int LENGTHS_FOLLOWED_MAX = 1024;
+    private static final int CRC_SEARCH_BYTES_MAX = 16 << 20;
+
+    private final LogContext context;
+    private final EpochHistory epochs;
+    private final Segment segment;
+    private final SegmentWindow window;
+    private final int end;
+    private final long endOffset;
+    private final boolean hasGaps;
+    private final boolean hasTail;
+
+    private int at;
+    private int next;
+    private long nextOffset;
+    private @Nullable OffsetRange hole;
+
+    private enum Verdict {
+        SOUND,
+        DAMAGED,
+        /// The batch overlaps its successor in a log with gaps, so either base offset may be the wrong one.
+        OVERLAPS_NEXT
+    }
+
+    /// @param index of a segment that the caller has retained
+    /// @param hasTail whether unsynced batches may follow the view's end offset. Damage among them is a torn end
+    SalvageCursor(LogContext context, LogView view, int index, boolean hasTail) {
+        this.context = context;
+        this.epochs = view.epochs();
+        this.segment = view.segment(index);
+        this.end = view.endPosition(index);
+        this.endOffset = view.endOffset(index);
+        this.window = new SegmentWindow(segment, end);
+        this.hasGaps = context.offsetsMayHaveGaps();
+        this.hasTail = hasTail;
+        this.nextOffset = segment.baseOffset();
+    }
+
+    /// Begins at a batch whose position and base offset an index entry confirms.
+    void seek(int position, long baseOffset) {
+        next = position;
+        nextOffset = baseOffset;
+    }
+
+    /// Moves to the next sound batch or hole; false at the end.
+    boolean next() throws IOException {
+        at = next;
+        hole = null;
+        var verdict = judge(at, false);
+        if (verdict == Verdict.SOUND) {
+            next = at + batch().sizeBytes();
+            nextOffset = batch().nextOffset();
+            return true;
+        }
+        if (nextOffset >= endOffset) {
+            return false;
+        }
+        next = resume(verdict == Verdict.OVERLAPS_NEXT ? at + window.batchAt(at).sizeBytes() : at);
+        var holeEnd = next == end ? endOffset : window.batchAt(next).baseOffset();
+        if (holeEnd > endOffset) {
+            next = end;
+            holeEnd = endOffset;
+        }
+        hole = OffsetRange.of(nextOffset, holeEnd);
+        nextOffset = holeEnd;
+        return true;
+    }
+
+    /// Empty if the cursor is at a sound batch.
+    Optional<OffsetRange> hole() {
+        return Optional.ofNullable(hole);
+    }
+
+    /// The sound batch; valid until the next step.
+    RecordBatch batch() {
+        return window.batchAt(at);
+    }
+
+    /// The bytes that the last step has passed.
+    int sizeBytes() {
+        return next - at;
+    }
+
+    /// Leaves a batch loaded unless it is damaged.
+    private Verdict judge(int position, boolean afterDamage) throws IOException {
+        if (!loadIntact(position)) {
+            return Verdict.DAMAGED;
+        }
+        var batch = window.batchAt(position);
+        var base = batch.baseOffset();
+        var limit = hasTail ? segment.baseOffset() + Integer.MAX_VALUE : endOffset;
+        var continues = afterDamage ? base > nextOffset : base == nextOffset || (hasGaps && base > nextOffset);
+        if (!continues || base >= limit || batch.lastOffsetDelta() < 0 || batch.lastOffsetDelta() >= limit - base) {
+            return Verdict.DAMAGED;
+        }
+        if (epochs.problemOf(batch).isPresent()) {
+            return Verdict.DAMAGED;
+        }
+        var batchEnd = position + batch.sizeBytes();
+        var batchEndOffset = batch.nextOffset();
+        if (batchEnd == end) {
+            // A segment's last batch ends where the next segment begins. Otherwise the file is short, or the batch has
+            // moved.
+            var isPlaced = batchEndOffset >= endOffset || (base == nextOffset && !hasGaps);
+            return isPlaced ? Verdict.SOUND : Verdict.DAMAGED;
+        }
+        if (base == nextOffset || !window.load(position, batchEnd - position + Long.BYTES)) {
+            return window.load(position, batchEnd - position) ? Verdict.SOUND : Verdict.DAMAGED;
+        }
+        var successor = window.batchAt(batchEnd).baseOffset();
+        if (hasGaps) {
+            return successor >= batchEndOffset ? Verdict.SOUND : Verdict.OVERLAPS_NEXT;
+        }
+        return successor == batchEndOffset ? Verdict.SOUND : Verdict.DAMAGED;
+    }
+
+    /// Whether a whole batch with a valid CRC is at a position.
+    private boolean loadIntact(int position) throws IOException {
+        var sizeBytes = claimedBytes(position);
+        if (sizeBytes == 0 || window.batchAt(position).magic() != BatchFormat.MAGIC) {
+            return false;
+        }
+        if (sizeBytes > SegmentWindow.BYTES) {
+            // Before the length decides how much memory is taken.
+            var stored = window.batchAt(position).crc();
+            var crc = new CRC32C();
+            if (!window.addTo(crc, position + BatchFormat.ATTRIBUTES_AT, position + sizeBytes)
+                    || crc.getValue() != stored) {
+                return false;
+            }
+        }
+        return window.load(position, sizeBytes) && window.batchAt(position).crcIsValid();
+    }
+
+    /// The length in the header at a position; 0 if no batch of the segment can have it.
+    private int claimedBytes(int position) throws IOException {
+        if (!window.load(position, BatchFormat.HEADER_BYTES)) {
+            return 0;
+        }
+        var sizeBytes = window.batchAt(position).sizeBytes();
+        return sizeBytes >= BatchFormat.HEADER_BYTES && sizeBytes <= end - position ? sizeBytes : 0;
+    }
+
+    /// The position of a sound batch after a damaged one, or the end.
+    private int resume(int damaged) throws IOException {
+        var found = byLengths(damaged);
+        if (found == end) {
+            found = byCrc(damaged);
+        }
+        return found == end ? byIndex(damaged) : found;
+    }
+
+    private int byLengths(int damaged) throws IOException {
+        var position = damaged;
+        for (var i = 0; i < LENGTHS_FOLLOWED_MAX; i++) {
+            var sizeBytes = claimedBytes(position);
+            if (sizeBytes == 0) {
+                break;
+            }
+            position += sizeBytes;
+            switch (judge(position, true)) {
+                case SOUND -> {
+                    return position;
+                }
+                case OVERLAPS_NEXT -> position += claimedBytes(position);
+                case DAMAGED -> {}
+            }
+        }
+        return end;
+    }
+
+    private int byCrc(int damaged) throws IOException {
+        if (!window.load(damaged, BatchFormat.HEADER_BYTES)) {
+            return end;
+        }
+        var stored = window.batchAt(damaged).crc();
+        var crc = new CRC32C();
+        var summed = damaged + BatchFormat.ATTRIBUTES_AT;
+        for (var position = damaged + BatchFormat.HEADER_BYTES;
+                position - damaged < CRC_SEARCH_BYTES_MAX && window.load(position, BatchFormat.HEADER_BYTES);
+                position++) {
+            var header = window.batchAt(position);
+            if (header.magic() == BatchFormat.MAGIC
+                    && header.baseOffset() > nextOffset
+                    && header.baseOffset() - nextOffset <= Integer.MAX_VALUE) {
+                if (!window.addTo(crc, summed, position)) {
+                    break;
+                }
+                summed = position;
+                if (crc.getValue() == stored) {
+                    return judge(position, true) == Verdict.SOUND ? position : byLengths(position);
+                }
+            }
+        }
+        return end;
+    }
+
+    /// Reads the file itself, because opening the indexes of a damaged segment may make them anew, and fail.
+    private int byIndex(int damaged) throws IOException {
+        var entries = readIndex();
+        while (entries.remaining() >= OffsetIndex.ENTRY_BYTES) {
+            var lastOffset = segment.baseOffset() + entries.getInt();
+            var position = entries.getInt();
+            if (position > damaged
+                    && judge(position, true) == Verdict.SOUND
+                    && window.batchAt(position).lastOffset() == lastOffset) {
+                return position;
+            }
+        }
+        return end;
+    }
+
+    /// Empty if it is missing or unreadable.
+    private ByteBuffer readIndex() throws SystemLimitException {
+        var file = context.segmentFile(segment.baseOffset(), LogFileNames.OFFSET_INDEX);
+        try (var in = context.storage().openForRead(file)) {
+            var entries = ByteBuffer.allocate(
+                    (int) Math.min(in.sizeBytes(), context.config().segmentIndexBytes()));
+            in.read(0, entries);
+            return entries.flip();
+        } catch (SystemLimitException e) {
+            throw e;
+        } catch (IOException e) {
+            return ByteBuffer.allocate(0);
+        }
+    }
+}

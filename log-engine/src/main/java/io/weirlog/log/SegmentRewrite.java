@@ -1,0 +1,184 @@
+package io.weirlog.log;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.storage.Storage;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes one segment anew, in steps: its own sound batches, and those of a patch within the patch's ranges.
+///
+/// Offsets that neither has were deleted or given up. They get batches without records, as far as the log needs them.
+final class SegmentRewrite implements AutoCloseable {
+    private final LogContext context;
+    private final LogView view;
+    private final Segment old;
+    private final OffsetRange offsets;
+    private final RepairPatch patch;
+    private final SalvageCursor own;
+    private final boolean hasGaps;
+    private final boolean hasTail;
+    private final int oldBytes;
+    private final CleanedSegment written;
+
+    private Storage.@Nullable ReadableFile patchFile;
+    private long patchPosition;
+    private @Nullable RecordBatch nextOfPatch;
+    private boolean hasOwn;
+    private boolean ownHasEnded;
+    private boolean endsSoundly;
+    private long nextOffset;
+    private boolean finished;
+    private boolean installed;
+
+    /// @param index of a segment that the caller has retained; [#close] releases it
+    SegmentRewrite(LogContext context, LogView view, int index, boolean hasTail, RepairPatch patch) throws IOException {
+        this.context = context;
+        this.view = view;
+        this.old = view.segment(index);
+        this.offsets = OffsetRange.of(old.baseOffset(), view.endOffset(index));
+        this.patch = patch;
+        this.own = new SalvageCursor(context, view, index, hasTail);
+        this.hasGaps = context.offsetsMayHaveGaps();
+        this.hasTail = hasTail;
+        this.oldBytes = view.endPosition(index);
+        this.nextOffset = old.baseOffset();
+        this.written = new CleanedSegment(
+                context, old.baseOffset(), view.endPosition(index) + patch.sizeBytes() + BatchFormat.HEADER_BYTES);
+    }
+
+    OffsetRange offsets() {
+        return offsets;
+    }
+
+    /// Whether the unsynced batches behind the view's end, if there can be any, are all in the new segment.
+    boolean keepsTail() {
+        return !hasTail || endsSoundly || written.sizeBytes() == oldBytes;
+    }
+
+    /// Whether the new segment is complete and durable.
+    boolean isFinished() {
+        return finished;
+    }
+
+    /// @return about `bytesMax`, which it has read
+    /// @throws CorruptLogException if the segment has damage that the patch does not cover
+    long step(int bytesMax) throws IOException {
+        var bytes = 0L;
+        while (bytes < bytesMax && !finished) {
+            if (!hasOwn && !ownHasEnded) {
+                bytes += advanceOwn();
+            } else if (nextOfPatch == null && patchPosition < patch.sizeBytes()) {
+                bytes += advancePatch();
+            } else if (nextOfPatch != null
+                    && (!hasOwn || nextOfPatch.baseOffset() < own.batch().baseOffset())) {
+                add(nextOfPatch);
+                nextOfPatch = null;
+            } else if (hasOwn) {
+                add(own.batch());
+                hasOwn = false;
+            } else {
+                finish();
+            }
+        }
+        return bytes;
+    }
+
+    private int advanceOwn() throws IOException {
+        if (!own.next()) {
+            ownHasEnded = true;
+            return 0;
+        }
+        var hole = own.hole();
+        endsSoundly = hole.isEmpty();
+        if (hole.isEmpty()) {
+            var batch = OffsetRange.of(own.batch().baseOffset(), own.batch().nextOffset());
+            hasOwn = patch.ranges().stream().noneMatch(batch::overlaps);
+        } else if (patch.ranges().stream().noneMatch(range -> range.encloses(hole.get()))) {
+            context.damage().report(hole.get());
+            throw new CorruptLogException(old.file(), hole.get());
+        }
+        return own.sizeBytes();
+    }
+
+    private int advancePatch() throws IOException {
+        if (patchFile == null) {
+            patchFile = context.storage().openForRead(patch.path());
+        }
+        var header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
+        patchFile.read(patchPosition, header);
+        var found = RecordBatch.at(header, 0);
+        var position = patchPosition;
+        if (found.sizeBytes() < BatchFormat.HEADER_BYTES || found.sizeBytes() > patch.sizeBytes() - position) {
+            throw new CorruptLogException(patch.path(), position, "a batch claims " + found.sizeBytes() + " bytes");
+        }
+        patchPosition += found.sizeBytes();
+        if (!offsets.contains(new Offset(found.baseOffset()))) {
+            return BatchFormat.HEADER_BYTES;
+        }
+        var bytes = ByteBuffer.allocate(found.sizeBytes());
+        patchFile.read(position, bytes);
+        nextOfPatch = RecordBatch.of(bytes.flip());
+        if (!nextOfPatch.crcIsValid()) {
+            throw new CorruptLogException(patch.path(), position, "a batch's CRC is wrong");
+        }
+        return found.sizeBytes();
+    }
+
+    private void add(RecordBatch batch) throws IOException {
+        if (!hasGaps) {
+            fillTo(batch.baseOffset());
+        }
+        nextOffset = batch.nextOffset();
+        written.add(batch.slice());
+    }
+
+    private void fillTo(long end) throws IOException {
+        while (nextOffset < end) {
+            var epoch = view.epochs().epochAt(new Offset(nextOffset));
+            var epochEnd = epoch.map(known -> view.endOfEpoch(known).endOffset().value())
+                    .filter(offset -> offset > nextOffset)
+                    .orElse(end);
+            var to = Math.min(Math.min(end, epochEnd), nextOffset + EmptyBatch.OFFSETS_MAX);
+            if (nextOffset < view.logStartOffset()) {
+                to = Math.min(to, view.logStartOffset());
+            }
+            written.add(EmptyBatch.of(nextOffset, to, epoch.orElse(new LeaderEpoch(0))));
+            nextOffset = to;
+        }
+    }
+
+    private void finish() throws IOException {
+        if (hasGaps) {
+            // Only the last offset needs a batch: it shows that the segment ends where the next begins.
+            nextOffset = Math.max(nextOffset, offsets.to().value() - 1);
+        }
+        fillTo(offsets.to().value());
+        written.add(old.transactions().endingFrom(0));
+        written.finish(nextOffset);
+        finished = true;
+    }
+
+    /// See [RepairTarget#replace].
+    boolean install(RepairTarget target) throws IOException {
+        // After a failed swap the next opening needs the files, to finish it.
+        installed = true;
+        installed = target.replace(old, offsets.to().value(), written);
+        return installed;
+    }
+
+    @Override
+    public void close() throws IOException {
+        written.close();
+        old.release();
+        if (patchFile != null) {
+            patchFile.close();
+        }
+        if (!installed) {
+            CleanedSegment.discard(context, old.baseOffset());
+        }
+    }
+}

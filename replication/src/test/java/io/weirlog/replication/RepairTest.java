@@ -1,0 +1,253 @@
+package io.weirlog.replication;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.log.CorruptLogException;
+import io.weirlog.log.LogConfig;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.ReadResult;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Replicas repair damaged segments from each other (L3).
+class RepairTest extends ThreeBrokers {
+    /// Three batches of two records in each segment.
+    private static final LogConfig CONFIG =
+            LogConfig.builder().segmentBytes(900).build();
+
+    private static final int END = 16;
+    private static final long OLD = 0;
+    private static final long ACTIVE = 12;
+
+    private int batchBytes;
+
+    private void write() throws Exception {
+        lagMax = Duration.ofSeconds(30);
+        start(CONFIG, 1);
+        for (var i = 0; i < END / 2; i++) {
+            appended(ONE);
+        }
+        awaitSameLogs(ALL, END);
+        batchBytes = segment(ONE).length / 3;
+    }
+
+    private Path file(BrokerId broker, long baseOffset) {
+        return folder.resolve(broker + "/orders-0/%020d.log".formatted(baseOffset));
+    }
+
+    private void flip(BrokerId broker, long baseOffset, int batch, int at) throws IOException {
+        try (var file = new RandomAccessFile(file(broker, baseOffset).toFile(), "rw")) {
+            file.seek((long) batch * batchBytes + at);
+            var flipped = file.read() ^ 1;
+            file.seek((long) batch * batchBytes + at);
+            file.write(flipped);
+        }
+    }
+
+    private void report(BrokerId broker, long offset) {
+        broker(broker).damaged(ID, OffsetRange.at(new Offset(offset)));
+    }
+
+    private void awaitRepaired(BrokerId broker, int segments) {
+        await(() -> broker(broker).replicationStats().repairedSegments() == segments
+                && broker(broker).damage(ID).isEmpty());
+    }
+
+    private ReadResult read(long offset) throws IOException {
+        var leading = (PartitionView.Leading) broker(ONE).view(ID).orElseThrow();
+        var result = leading.log().read(new Offset(offset), 1 << 20, leading.highWatermark());
+        if (result instanceof ReadResult.Slice(var slice)) {
+            slice.close();
+        }
+        return result;
+    }
+
+    @Test
+    void replicasThatAreDamagedAtDifferentPlacesAllHeal() throws Exception {
+        write();
+        var old = segment(ONE);
+        var active = Files.readAllBytes(file(ONE, ACTIVE));
+        flip(ONE, OLD, 0, BatchFormat.LENGTH_AT + 3);
+        flip(TWO, OLD, 0, BatchFormat.CRC_AT);
+        flip(TWO, OLD, 1, Long.BYTES - 1);
+        flip(THREE, OLD, 2, batchBytes - 5);
+        flip(ONE, ACTIVE, 1, batchBytes - 5);
+
+        ALL.forEach(broker -> report(broker, OLD));
+        report(ONE, ACTIVE);
+
+        awaitRepaired(ONE, 2);
+        awaitRepaired(TWO, 1);
+        awaitRepaired(THREE, 1);
+        appended(ONE);
+        awaitSameLogs(ALL, END + 2);
+        assertArrayEquals(old, segment(ONE));
+        assertArrayEquals(active, Files.readAllBytes(file(ONE, ACTIVE)));
+        assertEquals(2L * batchBytes, broker(ONE).replicationStats().repairBytes());
+    }
+
+    @Test
+    @Tag("long")
+    void aFollowerThatRejectsBatchesMakesItsLeaderRepairThem() throws Exception {
+        write();
+        var old = segment(ONE);
+        flip(ONE, OLD, 1, batchBytes - 5);
+        stop(THREE);
+        Files.move(file(THREE, OLD).getParent(), folder.resolve("gone"));
+        start(THREE);
+        controller().restartWith(List.of(ONE, TWO));
+
+        awaitSameLogs(ALL, END);
+        assertArrayEquals(old, segment(THREE));
+    }
+
+    private void stop(BrokerId broker) {
+        reachable.remove(broker);
+        broker(broker).close();
+        ALL.forEach(other -> transport(other).cut(broker));
+    }
+
+    @Test
+    void logsThatCannotBeOpenedRepairEachOther() throws Exception {
+        write();
+        var active = Files.readAllBytes(file(ONE, ACTIVE));
+        ALL.forEach(this::stop);
+        for (var broker : ALL) {
+            // As after a crash: the start scans the last segment.
+            Files.delete(file(broker, OLD).resolveSibling("clean-shutdown"));
+            flip(broker, ACTIVE, broker.equals(ONE) ? 0 : 1, batchBytes - 5);
+            start(broker);
+        }
+        controller().restartWith(List.of(ONE));
+
+        awaitSameLogs(ALL, END);
+        for (var broker : ALL) {
+            assertArrayEquals(active, Files.readAllBytes(file(broker, ACTIVE)));
+            assertEquals(batchBytes, broker(broker).replicationStats().repairBytes());
+        }
+    }
+
+    /// Sound batches then look damaged, and no replica has their offsets in that epoch.
+    @Test
+    @Tag("long")
+    void aWrongCheckpointOfEpochsIsNotTakenForLostRecords() throws Exception {
+        write();
+        var old = segment(TWO);
+        controller().restartWith(ALL);
+        assertTrue(broker(ONE).awaitOpen(List.of(ID), 20_000));
+        appended(ONE);
+        stop(TWO);
+        var checkpoint = file(TWO, OLD).resolveSibling("leader-epoch-checkpoint");
+        assertEquals("0\n2\n0 0\n1 16\n", Files.readString(checkpoint));
+        Files.writeString(checkpoint, "0\n2\n0 0\n1 12\n");
+        start(TWO);
+        controller().publish();
+        assertTrue(broker(TWO).awaitOpen(List.of(ID), 20_000));
+
+        report(TWO, ACTIVE);
+
+        await(() -> Files.exists(folder.resolve(TWO + "/orders-0.stray")));
+        awaitSameLogs(ALL, END + 2);
+        assertArrayEquals(old, segment(TWO));
+    }
+
+    @Test
+    @Tag("long")
+    void offsetsWithoutAGoodCopyAreNamedAndSkippedOnlyWithConsent() throws Exception {
+        write();
+        ALL.forEach(broker -> assertDoesNotThrow(() -> flip(broker, OLD, 1, batchBytes - 5)));
+        flip(ONE, OLD, 0, batchBytes - 5);
+        var lost = List.of(OffsetRange.of(2, 4));
+
+        report(ONE, OLD);
+
+        await(() -> broker(ONE).damage(ID).lost().equals(lost));
+        assertThrows(CorruptLogException.class, () -> read(2));
+        assertInstanceOf(ReadResult.Slice.class, read(4));
+        appended(ONE);
+        assertEquals(List.of(), broker(ONE).skipLost(ID, OffsetRange.of(0, 3)));
+
+        assertEquals(lost, broker(ONE).skipLost(ID, OffsetRange.of(0, END)));
+        ALL.forEach(broker -> awaitRepaired(broker, 1));
+        awaitSameLogs(ALL, END + 2);
+        assertEquals(2 * batchBytes + BatchFormat.HEADER_BYTES, segment(ONE).length);
+    }
+
+    @Test
+    @Tag("long")
+    void aRepairWaitsForPeersOfAnOlderVersion() throws Exception {
+        write();
+        var old = segment(ONE);
+        var upgraded = transport(ONE).repairs;
+        transport(ONE).repairs = (_, _) -> new RepairAnswer.Declined();
+        flip(ONE, OLD, 1, batchBytes - 5);
+
+        report(ONE, OLD);
+
+        await(() -> broker(ONE).damage(ID).unanswered().equals(List.of(TWO, THREE)));
+        appended(ONE);
+        transport(ONE).repairs = upgraded;
+        awaitRepaired(ONE, 1);
+        assertArrayEquals(old, segment(ONE));
+    }
+
+    /// `-Dweirlog.repair.mebibytes=2048` scales it.
+    @Test
+    @Tag("long")
+    void repairingASegmentCopiesAtMostTwo() throws Exception {
+        var partitionBytes = Long.getLong("weirlog.repair.mebibytes", 2) << 20;
+        var segmentBytes = (int) (partitionBytes / 16);
+        var value = new byte[Math.min(512 << 10, segmentBytes / 3)];
+        lagMax = Duration.ofSeconds(30);
+        start(LogConfig.builder().segmentBytes(segmentBytes).build(), 1);
+        for (var bytes = 0L; bytes < partitionBytes; bytes += value.length) {
+            var builder = new RecordBatchBuilder(Compression.NONE, value.length + 512);
+            builder.append(System.currentTimeMillis(), null, value, List.of());
+            assertInstanceOf(
+                    AppendResult.Appended.class, append(ONE, Acks.ALL, builder).get());
+        }
+        var sizeBytes = Files.size(file(ONE, OLD));
+        var others = fileKeys();
+        Files.write(file(ONE, OLD), new byte[0]);
+
+        report(ONE, OLD);
+
+        awaitRepaired(ONE, 1);
+        var fetched = broker(ONE).replicationStats().repairBytes();
+        System.out.printf("fetched %d of %d bytes; a segment has %d%n", fetched, partitionBytes, sizeBytes);
+        assertEquals(sizeBytes, fetched);
+        assertEquals(-1, Files.mismatch(file(ONE, OLD), file(TWO, OLD)));
+        others.removeAll(fileKeys());
+        assertEquals(1, others.size(), "one file is replaced");
+    }
+
+    private List<Object> fileKeys() throws IOException {
+        var keys = new ArrayList<>();
+        try (var files = Files.newDirectoryStream(file(ONE, OLD).getParent(), "*.log")) {
+            for (var file : files) {
+                keys.add(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+            }
+        }
+        return keys;
+    }
+}
