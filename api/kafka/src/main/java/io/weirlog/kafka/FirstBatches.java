@@ -1,12 +1,12 @@
 package io.weirlog.kafka;
 
-import io.weirlog.common.TopicPartition;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.AppendResult;
 import io.weirlog.server.produce.BatchOutcome;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 
 /// Remembers producers whose batch with sequence 0 is in flight, or was refused and will come again. Thread-safe.
@@ -19,8 +19,11 @@ final class FirstBatches {
     /// The batch may come again to another broker, so the wait has to end by itself.
     static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    private record Producer(TopicPartition partition, long id, short epoch) {
-        static Producer of(TopicPartition partition, RecordBatch batch) {
+    /// A partition as requests name it, by its topic's id or name. The broker may not know it yet.
+    record Partition(Uuid topicId, String topic, int index) {}
+
+    private record Producer(Partition partition, long id, short epoch) {
+        static Producer of(Partition partition, RecordBatch batch) {
             return new Producer(partition, batch.producerId(), batch.producerEpoch());
         }
     }
@@ -32,7 +35,7 @@ final class FirstBatches {
     private volatile boolean any;
 
     /// Notes a batch with sequence 0, and returns the receiver of its outcome.
-    synchronized Consumer<BatchOutcome> arrived(TopicPartition partition, RecordBatch batch, long nowNanos) {
+    synchronized Consumer<BatchOutcome> arrived(Partition partition, RecordBatch batch, long nowNanos) {
         var producer = Producer.of(partition, batch);
         arrivalNanos.putLast(producer, nowNanos);
         if (arrivalNanos.size() > PRODUCERS_MAX) {
@@ -62,7 +65,7 @@ final class FirstBatches {
     }
 
     /// Whether the first batch of this batch's producer has yet to be appended.
-    boolean isAwaited(TopicPartition partition, RecordBatch batch, long nowNanos) {
+    boolean isAwaited(Partition partition, RecordBatch batch, long nowNanos) {
         if (!any) {
             return false;
         }

@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.Acks;
@@ -93,10 +94,12 @@ final class ProduceRequests {
                         new PartitionProduceResponse().setIndex(data.index()).setBaseOffset(UNKNOWN_OFFSET);
                 told.partitionResponses().add(response);
                 var id = named.partition(data.index());
+                var asked = new FirstBatches.Partition(topic.topicId(), topic.name(), data.index());
                 if (id.isEmpty()) {
                     response.setErrorCode(named.unknown().code());
+                    awaitIfFirst(asked, bytes(data));
                 } else {
-                    offer(id.get(), bytes(data), terms, context, answer.expect(told.name(), id.get(), response));
+                    offer(id.get(), asked, bytes(data), terms, context, answer.expect(told.name(), id.get(), response));
                 }
             }
         }
@@ -123,9 +126,30 @@ final class ProduceRequests {
         return (data.records() instanceof MemoryRecords records ? records : MemoryRecords.EMPTY).buffer();
     }
 
+    /// The header of a batch that has a producer.
+    private static Optional<RecordBatch> sequenced(ByteBuffer batch) {
+        return batch.remaining() < BatchFormat.HEADER_BYTES
+                ? Optional.empty()
+                : Optional.of(RecordBatch.of(batch)).filter(RecordBatch::hasProducer);
+    }
+
+    /// A producer may learn of a new partition before this broker does, and then sends its first batch again.
+    private void awaitIfFirst(FirstBatches.Partition unknown, ByteBuffer batch) {
+        if (unknown.topic().length() <= MetadataLimits.TOPIC_NAME_CHARS_MAX) {
+            sequenced(batch)
+                    .filter(header -> header.baseSequence() == 0)
+                    .ifPresent(header -> firstBatches.arrived(unknown, header, clock.nanoTime()));
+        }
+    }
+
     /// Appends the bytes if they are one batch. One that is cut short fails the checks that all batches go through.
     private void offer(
-            TopicPartition id, ByteBuffer bytes, Terms terms, RequestContext context, ProduceAnswer.Expected expected) {
+            TopicPartition id,
+            FirstBatches.Partition asked,
+            ByteBuffer bytes,
+            Terms terms,
+            RequestContext context,
+            ProduceAnswer.Expected expected) {
         if (isOldFormat(bytes)) {
             expected.rejected(
                     Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT,
@@ -137,7 +161,7 @@ final class ProduceRequests {
                     Errors.MESSAGE_TOO_LARGE,
                     "the batch has " + bytes.remaining() + " bytes, max.request.bytes is " + batchBytesMax.getAsInt());
         } else {
-            append(id, bytes, terms, context, expected);
+            append(id, asked, bytes, terms, context, expected);
         }
     }
 
@@ -155,19 +179,24 @@ final class ProduceRequests {
     }
 
     private void append(
-            TopicPartition id, ByteBuffer batch, Terms terms, RequestContext context, ProduceAnswer.Expected expected) {
+            TopicPartition id,
+            FirstBatches.Partition asked,
+            ByteBuffer batch,
+            Terms terms,
+            RequestContext context,
+            ProduceAnswer.Expected expected) {
         var joins = context.version() >= JOINS_SINCE;
         Consumer<BatchOutcome> outcomes = expected::told;
         var startsAnywhere = false;
-        if (batch.remaining() >= BatchFormat.HEADER_BYTES
-                && RecordBatch.of(batch).hasProducer()) {
-            var header = RecordBatch.of(batch);
+        var sequenced = sequenced(batch);
+        if (sequenced.isPresent()) {
+            var header = sequenced.get();
             if (header.baseSequence() == 0) {
-                outcomes = firstBatches.arrived(id, header, clock.nanoTime()).andThen(outcomes);
+                outcomes = firstBatches.arrived(asked, header, clock.nanoTime()).andThen(outcomes);
             } else {
                 // A producer whose batches join their transaction begins each transaction at sequence 0.
-                startsAnywhere =
-                        !(joins && header.isTransactional()) && !firstBatches.isAwaited(id, header, clock.nanoTime());
+                startsAnywhere = !(joins && header.isTransactional())
+                        && !firstBatches.isAwaited(asked, header, clock.nanoTime());
             }
         }
         context.frame().retain();

@@ -80,6 +80,16 @@ class AcceptedRecordsTest {
         assertEquals("OUT_OF_ORDER_SEQUENCE_NUMBER", produce(topic, sequence(2)));
     }
 
+    /// A producer may learn of a new topic before its leader does.
+    @Test
+    void aFirstBatchThatCameBeforeItsTopicIsNotOvertaken() throws IOException {
+        assertEquals("UNKNOWN_TOPIC_OR_PARTITION", produce(SHARED.name("early"), sequence(0)));
+        var topic = topic("early", Map.of());
+        assertEquals("UNKNOWN_PRODUCER_ID", produce(topic, sequence(1)));
+        assertEquals("0", produce(topic, sequence(0)));
+        assertEquals("1", produce(topic, sequence(1)));
+    }
+
     @Test
     void theSizeOfARecordCountsAfterCompression() throws IOException {
         var topic = topic("packed", Map.of());

@@ -4,21 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Durability;
-import io.weirlog.common.TopicId;
-import io.weirlog.common.TopicPartition;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.AppendRefusal;
 import io.weirlog.replication.AppendResult;
 import io.weirlog.server.produce.BatchOutcome;
 import java.util.Optional;
-import java.util.UUID;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class FirstBatchesTest {
-    private static final TopicPartition PARTITION = new TopicPartition(new TopicId(new UUID(1, 1)), 0);
+    private static final FirstBatches.Partition PARTITION = new FirstBatches.Partition(Uuid.ZERO_UUID, "orders", 0);
     private static final BatchOutcome REFUSED_FOR_NOW =
             new BatchOutcome.Decided(new AppendResult.NotAppended(new AppendRefusal.NotEnoughReplicas(1, 2)));
 
