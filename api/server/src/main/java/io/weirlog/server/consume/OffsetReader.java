@@ -59,17 +59,29 @@ final class OffsetReader {
                     listed.setProblem(ServerProblems.invalidRequest("the query asks for nothing that can be")));
         }
         var query = asked.hasPosition()
-                ? query(asked.getPosition())
+                ? positionQuery(id, asked)
                 : new OffsetQuery.EndOfEpoch(new LeaderEpoch(asked.getEndOfLeaderEpoch()));
         return reads.list(id, query, isolation).thenApply(outcome -> switch (outcome) {
             case OffsetOutcome.Found found -> put(id, query, found, asked.getCountRecords(), listed);
             case OffsetOutcome.TooLate(var _, var epoch) -> listed.setLeaderEpoch(epoch.value());
-            case OffsetOutcome.Refused(ReadRefusal.OutOfRange(var start, var _))
-            when asked.getCountRecords() && asked.getPosition().getOffset() < start.value() ->
-                withBacklog(id, start, true, listed);
             case OffsetOutcome.Refused(var refusal) ->
                 listed.setProblem(problems.of(topic, id, asked.getPosition().getOffset(), refusal));
         });
+    }
+
+    /// A count from a deleted offset begins at the log's start. It must not follow a refusal of that offset: a refusal
+    /// waits for a proof of leadership, and the count would read the disk on the thread of the partition's owner.
+    private OffsetQuery positionQuery(TopicPartition id, ListOffsetsPartition asked) {
+        var query = query(asked.getPosition());
+        var earliest = new OffsetQuery.Earliest();
+        return asked.getCountRecords()
+                        && query instanceof OffsetQuery.At(var offset)
+                        && reads.listNow(id, earliest, IsolationLevel.READ_UNCOMMITTED)
+                                        .outcome()
+                                instanceof OffsetOutcome.Found start
+                        && offset < start.offset().value()
+                ? earliest
+                : query;
     }
 
     private ListedOffset.Builder put(
