@@ -37,7 +37,7 @@ final class LogProducers {
         return table.admission(endOffset);
     }
 
-    /// P1: a batch that the table does not accept is never appended, whoever judged it before.
+    /// P1: a batch that contradicts the table is never appended. The leader decides about unknown producers.
     void requireAccepted(RecordBatch batch) {
         var verdict = table.check(batch);
         Invariant.check(

@@ -107,8 +107,9 @@ final class ProducerState {
                 : new OutOfOrder(expected, batch.baseSequence());
     }
 
-    /// An epoch begins at 0 and has no gaps, so all its sequences before a known one were appended. What may as well
-    /// be a sequence of the next round is not taken for one of the last.
+    /// An epoch has no gaps, so all its sequences before a known one were appended if it began at 0. The Kafka port,
+    /// where it may begin anywhere, does not rely on that. A sequence that may belong to the next round does not
+    /// count.
     private boolean isBeforeAllKnown(RecordBatch batch) {
         var recordsBetween = batches.getFirst().baseSequence() - batch.baseSequence();
         return batch.lastOffsetDelta() < recordsBetween && recordsBetween < OLD_RECORDS_MAX;
