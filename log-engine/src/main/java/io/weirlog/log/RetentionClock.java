@@ -6,7 +6,8 @@ import java.util.OptionalLong;
 ///
 /// A clock that works is never held back. One that jumps ahead by ten days, against the monotonic clock or the time
 /// stored before a restart, must not empty every log at once. Retention follows it by an hour for each look, which
-/// leaves time to set it right.
+/// leaves time to set it right. The expected time follows a clock that is set back at the same pace, so that a
+/// corrected jump does not hide the next one.
 public final class RetentionClock {
     static final long STEP_MILLIS_MAX = 60 * 60 * 1000;
 
@@ -15,13 +16,17 @@ public final class RetentionClock {
 
     private OptionalLong expectedMillis;
     private long lookMonotonicMillis;
-    private long agreedMonotonicMillis;
+    /// The last look at which the wall clock was at most a step ahead of the expected time.
+    private long notAheadMonotonicMillis;
+    /// The last look at which it was at most a step behind.
+    private long notBehindMonotonicMillis;
 
     /// @param storedMillis [#latestMillis] before the restart; empty if there is none
     public RetentionClock(OptionalLong storedMillis, long monotonicMillis) {
         this.expectedMillis = storedMillis;
         this.lookMonotonicMillis = monotonicMillis;
-        this.agreedMonotonicMillis = monotonicMillis;
+        this.notAheadMonotonicMillis = monotonicMillis;
+        this.notBehindMonotonicMillis = monotonicMillis;
     }
 
     /// Returns the time by which records expire, which is never after `wallMillis`.
@@ -29,16 +34,19 @@ public final class RetentionClock {
         var expected = expectedMillis.isPresent()
                 ? expectedMillis.getAsLong() + monotonicMillis - lookMonotonicMillis
                 : wallMillis;
-        var trusted = monotonicMillis - agreedMonotonicMillis >= DISTRUST_MILLIS_MAX
+        var sinceMillis = wallMillis > expected ? notAheadMonotonicMillis : notBehindMonotonicMillis;
+        var followed = monotonicMillis - sinceMillis >= DISTRUST_MILLIS_MAX
                 ? wallMillis
-                : Math.min(wallMillis, expected + STEP_MILLIS_MAX);
-        if (trusted == wallMillis) {
-            agreedMonotonicMillis = monotonicMillis;
+                : Math.clamp(wallMillis, expected - STEP_MILLIS_MAX, expected + STEP_MILLIS_MAX);
+        if (wallMillis <= followed) {
+            notAheadMonotonicMillis = monotonicMillis;
+        }
+        if (wallMillis >= followed) {
+            notBehindMonotonicMillis = monotonicMillis;
         }
         lookMonotonicMillis = monotonicMillis;
-        // A clock that was set back may return to where it was: that is no jump.
-        expectedMillis = OptionalLong.of(Math.max(expected, trusted));
-        return trusted;
+        expectedMillis = OptionalLong.of(followed);
+        return Math.min(wallMillis, followed);
     }
 
     /// The value to store for the next start; empty before the first look of a new node.

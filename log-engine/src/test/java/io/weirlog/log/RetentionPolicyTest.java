@@ -99,6 +99,39 @@ class RetentionPolicyTest {
     }
 
     @Test
+    void aJumpThatWasCorrectedDoesNotExcuseTheNextOne() {
+        var hour = RetentionClock.STEP_MILLIS_MAX;
+        var year = 365 * 24 * hour;
+        var clock = new RetentionClock(OptionalLong.of(NOW), 0);
+        for (var look = 0; look < 100; look++) {
+            clock.trustedNow(NOW + year, 0);
+        }
+        for (var look = 0; look < 100; look++) {
+            assertEquals(NOW, clock.trustedNow(NOW, 0));
+        }
+        assertEquals(NOW + hour, clock.trustedNow(NOW + year, 0));
+    }
+
+    @Test
+    void aStoredTimeFromTheFutureIsGivenUpAfterADay() {
+        var hour = RetentionClock.STEP_MILLIS_MAX;
+        var day = RetentionClock.DISTRUST_MILLIS_MAX;
+        var clock = new RetentionClock(OptionalLong.of(NOW + 365 * day), 0);
+        assertEquals(NOW, clock.trustedNow(NOW, 0));
+        assertEquals(NOW + day, clock.trustedNow(NOW + day, day));
+        assertEquals(NOW + day + hour, clock.trustedNow(NOW + 300 * day, day));
+    }
+
+    @Test
+    void theDayOfDistrustBeginsAtTheJumpAhead() {
+        var hour = RetentionClock.STEP_MILLIS_MAX;
+        var day = RetentionClock.DISTRUST_MILLIS_MAX;
+        var clock = new RetentionClock(OptionalLong.of(NOW), 0);
+        assertEquals(0, clock.trustedNow(0, day - hour));
+        assertEquals(NOW + day, clock.trustedNow(NOW + 365 * day, day));
+    }
+
+    @Test
     void aJumpThatLastsIsBelieved() {
         var clock = new RetentionClock(OptionalLong.of(0), 0);
         assertEquals(RetentionClock.STEP_MILLIS_MAX, clock.trustedNow(NOW, 0));

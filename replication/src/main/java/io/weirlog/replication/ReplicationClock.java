@@ -21,7 +21,7 @@ public interface ReplicationClock {
     long wallMillis();
 
     /// The time by which records expire: [#wallMillis], or less while a jump of it is distrusted. One thread calls it,
-    /// once for each pass of retention. It may block.
+    /// once for each pass of retention. It must not wait for a disk.
     default long retentionMillis() {
         return wallMillis();
     }

@@ -88,7 +88,10 @@ final class BrokerStorage implements AutoCloseable {
                             logs.cleaner(),
                             logs.reassignmentBytesPerSecond(),
                             reserve),
-                    new NodeClock(ReplicationClock.SYSTEM, config.dataDir()),
+                    new NodeClock(
+                            ReplicationClock.SYSTEM,
+                            config.dataDir(),
+                            Thread.ofPlatform().daemon().name("weirlog-retention-time")::start),
                     transport,
                     isrController));
             partitions.scrubber().start(logs.scrub());

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +27,15 @@ final class NodeClock implements ReplicationClock {
     private final ReplicationClock machine;
     private final Path file;
     private final RetentionClock retention;
+    private final Executor writer;
+    private final AtomicBoolean storing = new AtomicBoolean();
     private boolean behind;
     private boolean storeFails;
 
     /// @param home the node's own folder
-    NodeClock(ReplicationClock machine, Path home) {
+    /// @param writer stores the time, so that retention on other disks goes on while this one hangs
+    NodeClock(ReplicationClock machine, Path home, Executor writer) {
+        this.writer = writer;
         this.machine = machine;
         this.file = home.resolve(FILE);
         this.retention = new RetentionClock(stored(), monotonicMillis());
@@ -73,7 +79,10 @@ final class NodeClock implements ReplicationClock {
                     Instant.ofEpochMilli(trustedMillis));
         }
         behind = trustedMillis < wallMillis;
-        retention.latestMillis().ifPresent(this::store);
+        if (storing.compareAndSet(false, true)) {
+            var latestMillis = retention.latestMillis().orElseThrow();
+            writer.execute(() -> store(latestMillis));
+        }
         return trustedMillis;
     }
 
@@ -87,6 +96,8 @@ final class NodeClock implements ReplicationClock {
                 LOG.warn("{} cannot be written: {}", file, e.toString());
             }
             storeFails = true;
+        } finally {
+            storing.set(false);
         }
     }
 }

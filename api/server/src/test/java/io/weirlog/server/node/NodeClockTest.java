@@ -6,6 +6,7 @@ import io.weirlog.replication.ReplicationClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +20,7 @@ class NodeClockTest {
     private record Stopped(long nanoTime, long wallMillis) implements ReplicationClock {}
 
     private long afterAStartAt(long wallMillis) {
-        return new NodeClock(new Stopped(0, wallMillis), home).retentionMillis();
+        return new NodeClock(new Stopped(0, wallMillis), home, Runnable::run).retentionMillis();
     }
 
     @Test
@@ -29,6 +30,20 @@ class NodeClockTest {
 
         assertEquals(NOW + 5 + HOUR, afterAStartAt(NOW + 240 * HOUR));
         assertEquals(NOW + 5 + 2 * HOUR, afterAStartAt(NOW + 240 * HOUR));
+    }
+
+    @Test
+    void aWriteThatHangsDelaysNoLookAndIsNotRepeated() {
+        var writes = new ArrayList<Runnable>();
+        var clock = new NodeClock(new Stopped(0, NOW), home, writes::add);
+        assertEquals(NOW, clock.retentionMillis());
+        assertEquals(NOW, clock.retentionMillis());
+        assertEquals(1, writes.size());
+
+        writes.removeFirst().run();
+        clock.retentionMillis();
+        assertEquals(1, writes.size());
+        assertEquals(NOW + HOUR, afterAStartAt(NOW + 240 * HOUR));
     }
 
     @Test
