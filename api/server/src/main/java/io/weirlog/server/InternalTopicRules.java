@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 /// A topic is created with the brokers that are in service at that moment. It gets its other replicas by ordinary
 /// reassignments, which controllers of every version decide alike.
 public final class InternalTopicRules {
-    /// A coordinator replays its whole log, so segments are small and tombstones go soon. Tombstones only have to
-    /// outlast one replay: a replica that would miss one copies the log again.
+    /// A coordinator replays its whole log, so segments are small and tombstones go soon. A replica that would
+    /// miss one copies the log again, and a coordinator loads it again.
     public static final Compaction OF_OFFSETS = new Compaction(32 << 20, 600_000);
     /// Each Write leaves a tombstone.
     public static final Compaction OF_TRANSACTIONS = new Compaction(4 << 20, 60_000);

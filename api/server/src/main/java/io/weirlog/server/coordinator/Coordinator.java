@@ -178,7 +178,10 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         long beginNanos = surroundings.clock().nanoTime();
         waitsFor("it reads the log up to offset " + log.end());
         try {
-            log.read(surroundings.decompressedBytesMax(), machine::replay);
+            if (!log.read(surroundings.decompressedBytesMax(), machine::replay)) {
+                end("compaction dropped tombstones before they were read");
+                return;
+            }
         } catch (LogClosedException e) {
             end("its log was closed while it was read");
             return;

@@ -69,8 +69,9 @@ final class EpochLog {
     /// Reads what earlier leaders have left.
     ///
     /// @param decompressedBytesMax of one batch
-    void read(int decompressedBytesMax, RecordBatches.Replay replay) throws IOException, MalformedBatchException {
-        RecordBatches.read(log, end, decompressedBytesMax, replay);
+    /// @return false if the replayed state must be discarded, see [RecordBatches#read]
+    boolean read(int decompressedBytesMax, RecordBatches.Replay replay) throws IOException, MalformedBatchException {
+        return RecordBatches.read(log, end, decompressedBytesMax, replay);
     }
 
     /// Tells the listener of each step of the watermark until it has come to the end: answers rest on what was read,

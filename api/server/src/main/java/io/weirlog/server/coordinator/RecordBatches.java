@@ -72,16 +72,25 @@ final class RecordBatches {
     /// Reads all records before `end`, in order.
     ///
     /// @param decompressedBytesMax of one batch
+    /// @return false if compaction has meanwhile dropped tombstones that were still to be read: the replayed state
+    ///     may contain deleted keys, and must be discarded
     /// @throws MalformedBatchException if a batch is damaged
     /// @throws MalformedRecordException if `replay` does not know one of them
-    static void read(PartitionLog log, Offset end, int decompressedBytesMax, Replay replay)
+    static boolean read(PartitionLog log, Offset end, int decompressedBytesMax, Replay replay)
             throws IOException, MalformedBatchException {
+        var deletes = log.compaction().deletes();
+        var droppedBefore = deletes.end();
         var from = log.logStartOffset();
         while (from.isBefore(end)) {
             switch (log.read(from, READ_BYTES, end)) {
                 case ReadResult.OutOfRange outside -> from = outside.start(); // The oldest were deleted meanwhile.
                 case ReadResult.Slice(var slice) -> {
                     try (slice) {
+                        // The log notes tombstones before it drops them, so this check follows the read.
+                        var dropped = deletes.end();
+                        if (dropped.isAfter(droppedBefore) && dropped.isAfter(from)) {
+                            return false;
+                        }
                         var bytes = ByteBuffer.allocate(slice.length());
                         slice.copyTo(bytes);
                         var batches = new CheckedBatches(
@@ -95,6 +104,7 @@ final class RecordBatches {
                 }
             }
         }
+        return true;
     }
 
     private static void readBatches(CheckedBatches batches, int decompressedBytesMax, Replay replay)
