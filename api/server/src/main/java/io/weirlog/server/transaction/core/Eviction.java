@@ -7,7 +7,8 @@ import java.util.Optional;
 /// Forgets entries of one kind when a user's share is used up.
 ///
 /// A user displaces only its own entries and those of users who hold more, so busy users converge on equal shares.
-/// Entries of an older version name no user, and go first.
+/// Entries of an older version name no user, so any user displaces them, unless they are more valuable than its
+/// other choice.
 final class Eviction {
     private final Holdings holdings;
     private final MemoryShares shares;
@@ -54,14 +55,18 @@ final class Eviction {
     private boolean forgetOne(String user, Changes changes) {
         var now = changes.now().wallMillis();
         var held = shares.heldBy(user);
-        var removal = holdings.removal(MemoryShares.UNKNOWN_USER, now)
-                .or(() -> holdings.users().stream()
-                        .filter(one -> shares.heldBy(one) >= held
-                                && holdings.removal(one, now).isPresent())
-                        .max(Comparator.comparingLong(shares::heldBy))
-                        .flatMap(one -> holdings.removal(one, now)));
-        removal.ifPresent(record -> {
-            changes.put(record);
+        var unowned = holdings.removal(MemoryShares.UNKNOWN_USER, now);
+        var owned = holdings.users().stream()
+                .filter(one -> !one.equals(MemoryShares.UNKNOWN_USER)
+                        && shares.heldBy(one) >= held
+                        && holdings.removal(one, now).isPresent())
+                .max(Comparator.comparingLong(shares::heldBy))
+                .flatMap(one -> holdings.removal(one, now));
+        var removal = owned.filter(
+                        one -> unowned.isEmpty() || one.value() < unowned.get().value())
+                .or(() -> unowned);
+        removal.ifPresent(one -> {
+            changes.put(one.record());
             changes.endPart();
         });
         return removal.isPresent();

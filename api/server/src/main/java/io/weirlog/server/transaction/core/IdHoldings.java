@@ -63,7 +63,7 @@ final class IdHoldings implements Holdings {
     }
 
     @Override
-    public Optional<TransactionRecord> removal(String user, long wallMillis) {
+    public Optional<Removal> removal(String user, long wallMillis) {
         var idle = idleByUser.get(user);
         if (idle == null) {
             return Optional.empty();
@@ -71,6 +71,6 @@ final class IdHoldings implements Holdings {
         var first = idle.getFirst();
         return Optional.ofNullable(first.keptUntilMillis() <= wallMillis ? first : idle.ceiling(FIRST_REUSED))
                 .filter(one -> one.keptUntilMillis() <= wallMillis)
-                .map(one -> new TransactionRecord.IdRemoved(one.id()));
+                .map(one -> new Removal(new TransactionRecord.IdRemoved(one.id()), one.isReused() ? 1 : 0));
     }
 }

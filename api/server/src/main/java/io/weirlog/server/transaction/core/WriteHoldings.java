@@ -22,7 +22,12 @@ final class WriteHoldings implements Holdings {
     private final MemoryShares shares;
     /// Both are in the order of the commits.
     private final SequencedMap<UUID, CommittedWrite> all = new LinkedHashMap<>();
-    private final NavigableMap<String, SequencedMap<UUID, CommittedWrite>> byUser = new TreeMap<>();
+    private final NavigableMap<String, SequencedMap<UUID, Numbered>> byUser = new TreeMap<>();
+
+    private long added;
+
+    /// @param number orders the answers of all users; those of older versions have no time
+    private record Numbered(CommittedWrite write, long number) {}
 
     WriteHoldings(TransactionConfig config) {
         shares = new MemoryShares(config::writeBytesMax);
@@ -40,7 +45,7 @@ final class WriteHoldings implements Holdings {
         var request = write.key().request();
         remove(request);
         all.put(request, write);
-        byUser.computeIfAbsent(write.user(), _ -> new LinkedHashMap<>()).put(request, write);
+        byUser.computeIfAbsent(write.user(), _ -> new LinkedHashMap<>()).put(request, new Numbered(write, added++));
         shares.add(write.user(), Footprints.of(write));
     }
 
@@ -66,14 +71,16 @@ final class WriteHoldings implements Holdings {
     }
 
     @Override
-    public Optional<TransactionRecord> removal(String user, long wallMillis) {
+    public Optional<Removal> removal(String user, long wallMillis) {
         var own = byUser.get(user);
         if (own == null) {
             return Optional.empty();
         }
         var oldest = own.firstEntry().getValue();
-        return own.size() > NEWEST_KEPT || wallMillis - oldest.committedMillis() >= NEWEST_KEPT_MILLIS
-                ? Optional.of(new TransactionRecord.WriteForgotten(oldest.key().request()))
+        var write = oldest.write();
+        return own.size() > NEWEST_KEPT || wallMillis - write.committedMillis() >= NEWEST_KEPT_MILLIS
+                ? Optional.of(new Removal(
+                        new TransactionRecord.WriteForgotten(write.key().request()), oldest.number()))
                 : Optional.empty();
     }
 }

@@ -224,6 +224,30 @@ class EvictionTest {
         var _ = bench.ask(TransactionReply.WriteBegun.class, begin("ann", 2, 400));
     }
 
+    /// An id gets its user only when its producer starts again.
+    @Test
+    void aProducerThatOutlivesTheUpgradeIsNotDisplacedByUsedUpIds() {
+        commit(MemoryShares.UNKNOWN_USER, "nightly", 2);
+        for (int checkpoint = 0; checkpoint < 300; checkpoint++) {
+            commit("ann", "kafka-sink-0-" + checkpoint, 1);
+            bench.pass(60_000);
+        }
+        assertFalse(isKnown("kafka-sink-0-0"));
+        assertTrue(isKnown("nightly"));
+    }
+
+    /// In a rolling upgrade a coordinator of 0.2.0 may follow a newer one.
+    @Test
+    void aRecentAnswerOfAnOlderVersionOutlastsEarlierOnes() {
+        IntStream.range(0, 300).forEach(number -> write("ann", number, 1));
+        var log = new ArrayList<>(bench.machine().records());
+        log.add(new TransactionRecord.WriteCommitted(
+                new CommittedWrite(key(300), List.of(), 0, MemoryShares.UNKNOWN_USER)));
+        bench = new TransactionBench(SMALL, log);
+        IntStream.range(301, 310).forEach(number -> write("ann", number, 1));
+        assertTrue(isRemembered(300));
+    }
+
     /// Version 0.2.0 kept up to 20,000 of each, and named no user.
     @Test
     void theStateOfAnOlderVersionIsLoadedAndThenTrimmed() {
