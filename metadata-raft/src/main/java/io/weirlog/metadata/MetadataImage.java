@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -137,8 +138,10 @@ public final class MetadataImage {
     }
 
     /// Where all that a broker keeps would go.
-    public ReassignmentPlan planEvacuation(BrokerId broker) {
-        return ReassignmentPlan.evacuation(state, broker);
+    ///
+    /// @param growing see [ReassignmentPlan#evacuation]
+    public ReassignmentPlan planEvacuation(BrokerId broker, Predicate<TopicImage> growing) {
+        return ReassignmentPlan.evacuation(state, broker, growing);
     }
 
     /// The state that this image shows.

@@ -61,7 +61,10 @@ public sealed interface ReassignmentPlan {
     }
 
     /// All that a broker keeps, elsewhere. What is on its way from it already is left out.
-    static ReassignmentPlan evacuation(MetadataState state, BrokerId evacuated) {
+    ///
+    /// @param growing the topics that get a replica on each broker of a small cluster ([#growth]). Their partitions
+    ///     that are on all brokers lose the replica. That waits until the broker is stopped, or it would grow back
+    static ReassignmentPlan evacuation(MetadataState state, BrokerId evacuated, Predicate<TopicImage> growing) {
         if (!state.brokers().containsKey(evacuated)) {
             return new Refused(RejectReason.BROKER_NOT_FOUND, "there is no broker " + evacuated);
         }
@@ -70,6 +73,7 @@ public sealed interface ReassignmentPlan {
         var partitions = new ArrayList<PartitionImage>();
         var topics = new ArrayList<TopicImage>();
         var problems = new Problems();
+        var moves = new ArrayList<Move>();
         for (var topic : state.topics().byNames()) {
             for (var partition : topic.partitions()) {
                 var leaves = partition.removingReplicas().contains(evacuated);
@@ -77,6 +81,15 @@ public sealed interface ReassignmentPlan {
                     continue;
                 }
                 checkSettled(topic, partition, problems);
+                if (growing.test(topic)
+                        && !candidates.isEmpty()
+                        && partition.replicas().containsAll(state.brokers().keySet())) {
+                    if (!state.isServing(evacuated)) {
+                        var others = partition.replicas().stream().filter(one -> !one.equals(evacuated));
+                        add(moves, topic, partition, others.toList());
+                    }
+                    continue;
+                }
                 if (candidates.stream().allMatch(one -> partition.replicas().contains(one.id()))) {
                     problems.add(
                             RejectReason.INVALID_REPLICATION_FACTOR,
@@ -92,7 +105,6 @@ public sealed interface ReassignmentPlan {
             return refused(problems);
         }
         spread.fill(evacuated);
-        var moves = new ArrayList<Move>();
         for (int i = 0; i < partitions.size(); i++) {
             add(moves, topics.get(i), partitions.get(i), spread.replicas(i));
         }

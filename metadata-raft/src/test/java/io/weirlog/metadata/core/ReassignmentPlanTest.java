@@ -81,6 +81,19 @@ class ReassignmentPlanTest {
         assertEquals("s-0: [1, 2] -> [3, 2]", evacuation(1), "the rest is on its way");
     }
 
+    /// The only broker is replaced by another one, and the internal topics have grown onto both.
+    @Test
+    void aTopicThatHasGrownOntoAllBrokersLeavesOneOnceItIsStopped() {
+        cluster.register(1, 2);
+        create("internal", List.of(List.of(1, 2)));
+        create("t", List.of(List.of(1)));
+        assertEquals("t-0: [1] -> [2]", evacuation(1));
+        cluster.fence(1);
+        assertEquals("internal-0: [1, 2] -> [2], t-0: [1] -> [2]", evacuation(1));
+        cluster.register(3);
+        assertTrue(evacuation(1).startsWith("internal-0: [1, 2] -> [3, 2]"), "a free broker takes the replica");
+    }
+
     @Test
     void nonsenseIsRefused() {
         cluster.register(1, 2, 3);
@@ -93,11 +106,11 @@ class ReassignmentPlanTest {
         refused(
                 RejectReason.INVALID_REPLICATION_FACTOR,
                 "t-0 is on all other brokers in service already",
-                ReassignmentPlan.evacuation(cluster.state(), new BrokerId(1)));
+                ReassignmentPlan.evacuation(cluster.state(), new BrokerId(1), ReassignmentPlanTest::isInternal));
         refused(
                 RejectReason.BROKER_NOT_FOUND,
                 "there is no broker 9",
-                ReassignmentPlan.evacuation(cluster.state(), new BrokerId(9)));
+                ReassignmentPlan.evacuation(cluster.state(), new BrokerId(9), ReassignmentPlanTest::isInternal));
         cluster.register(4, 5);
         cluster.fence(5);
         refused(RejectReason.INVALID_REPLICAS, "broker 5 is out of service or about to stop", spread(1, 2, 5));
@@ -229,8 +242,14 @@ class ReassignmentPlanTest {
                 .collect(Collectors.joining(", "));
     }
 
+    private static boolean isInternal(TopicImage topic) {
+        return topic.name().equals("internal");
+    }
+
     private String evacuation(int broker) {
-        return planned(ReassignmentPlan.evacuation(cluster.state(), new BrokerId(broker))).stream()
+        return planned(ReassignmentPlan.evacuation(
+                        cluster.state(), new BrokerId(broker), ReassignmentPlanTest::isInternal))
+                .stream()
                 .map(move -> move.topic() + "-" + move.partition().partition() + ": " + move.current() + " -> "
                         + move.target())
                 .collect(Collectors.joining(", "));

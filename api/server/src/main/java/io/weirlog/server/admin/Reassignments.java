@@ -9,6 +9,7 @@ import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.ReassignmentPlan;
 import io.weirlog.replication.PartitionView;
 import io.weirlog.replication.Partitions;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.DescribeReplicasRequest;
@@ -78,7 +79,10 @@ final class Reassignments {
                 if (broker < 0 || image.broker(new BrokerId(broker)).isEmpty()) {
                     fail(response, ServerProblems.unknownBroker(broker));
                 } else {
-                    answer(image.planEvacuation(new BrokerId(broker)), "", image.index(), response);
+                    var plan = image.planEvacuation(
+                            new BrokerId(broker),
+                            topic -> InternalTopics.isInternal(topic.name(), image.featureLevel()));
+                    answer(plan, "", image.index(), response);
                 }
             }
             case SUBJECT_NOT_SET ->
