@@ -129,7 +129,7 @@ final class ClassicGroups {
         long more = Footprints.classicMember(join.member(), join.terms())
                 - former.map(ClassicMember::termsBytes).orElse(0L)
                 + (known.isPresent() ? 0 : Footprints.classicGroup(id));
-        var noRoom = memory.claim(id, more, changes);
+        var noRoom = memory.claimTransient(id, more, changes);
         if (noRoom.isPresent()) {
             return Optional.of(noRoom.get());
         }
@@ -153,7 +153,7 @@ final class ClassicGroups {
                 sync.member(),
                 sync.group(),
                 group -> {
-                    var answer = memory.claim(group.id(), group.assignedBytes(sync), changes)
+                    var answer = memory.claimTransient(group.id(), group.assignedBytes(sync), changes)
                             .<GroupReply>map(refused -> refused)
                             .or(() -> group.sync(ticket, sync, changes));
                     schedule(group);

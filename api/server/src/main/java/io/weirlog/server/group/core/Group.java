@@ -32,7 +32,10 @@ final class Group {
     /// Who should have each partition; for lookups only, too.
     private final Map<TopicPartition, MemberId> heirs = new HashMap<>();
 
-    private long bytes;
+    /// Of the group's own record and its committed offsets.
+    private long lastingBytes;
+    /// Of members and pending offsets.
+    private long transientBytes;
 
     Group(GroupId id) {
         this.id = id;
@@ -53,7 +56,11 @@ final class Group {
 
     /// The heap that the group takes, by [Footprints].
     long bytes() {
-        return bytes;
+        return lastingBytes + transientBytes;
+    }
+
+    long transientBytes() {
+        return transientBytes;
     }
 
     NavigableMap<MemberId, MemberTerms> members() {
@@ -158,8 +165,8 @@ final class Group {
             case GroupRecord.CurrentChanged(var _, var member, var current) -> putCurrent(member, current);
             case GroupRecord.CurrentRemoved(var _, var member) -> removeCurrent(member);
             case GroupRecord.OffsetCommitted(var _, var partition, var offset) ->
-                bytes += bytesOf(offset) - bytesOf(offsets.put(partition, offset));
-            case GroupRecord.OffsetRemoved(var _, var partition) -> bytes -= bytesOf(offsets.remove(partition));
+                lastingBytes += bytesOf(offset) - bytesOf(offsets.put(partition, offset));
+            case GroupRecord.OffsetRemoved(var _, var partition) -> lastingBytes -= bytesOf(offsets.remove(partition));
             case GroupRecord.OffsetPending(var _, var producer, var partition, var offset) ->
                 putPending(producer, partition, offset);
             case GroupRecord.PendingRemoved(var _, var producer, var partition) -> removePending(producer, partition);
@@ -169,9 +176,9 @@ final class Group {
     }
 
     private void setMeta(Optional<GroupMeta> next) {
-        bytes -= meta.map(former -> Footprints.group(id, former)).orElse(0L);
+        lastingBytes -= meta.map(former -> Footprints.group(id, former)).orElse(0L);
         meta = next;
-        bytes += next.map(now -> Footprints.group(id, now)).orElse(0L);
+        lastingBytes += next.map(now -> Footprints.group(id, now)).orElse(0L);
     }
 
     private long bytesOf(@Nullable CommittedOffset offset) {
@@ -184,13 +191,13 @@ final class Group {
 
     private void putPending(long producer, TopicPartition partition, PendingOffset offset) {
         var former = pending.computeIfAbsent(producer, _ -> new TreeMap<>()).put(partition, offset);
-        bytes += bytesOf(offset) - bytesOf(former);
+        transientBytes += bytesOf(offset) - bytesOf(former);
     }
 
     private void removePending(long producer, TopicPartition partition) {
         var of = pending.get(producer);
         if (of != null) {
-            bytes -= bytesOf(of.remove(partition));
+            transientBytes -= bytesOf(of.remove(partition));
             if (of.isEmpty()) {
                 pending.remove(producer);
             }
@@ -200,14 +207,14 @@ final class Group {
     private void putMember(MemberId member, MemberTerms terms) {
         removeMember(member);
         members.put(member, terms);
-        bytes += Footprints.member(id, member, terms);
+        transientBytes += Footprints.member(id, member, terms);
         terms.instance().ifPresent(instance -> instances.put(instance, member));
     }
 
     private void removeMember(MemberId member) {
         var former = members.remove(member);
         if (former != null) {
-            bytes -= Footprints.member(id, member, former);
+            transientBytes -= Footprints.member(id, member, former);
             former.instance().ifPresent(instance -> instances.remove(instance, member));
         }
     }
@@ -215,7 +222,7 @@ final class Group {
     private void putTarget(MemberId member, NavigableSet<TopicPartition> partitions) {
         removeTarget(member);
         targets.put(member, partitions);
-        bytes += partitions.size() * Footprints.PARTITION_BYTES;
+        transientBytes += partitions.size() * Footprints.PARTITION_BYTES;
         partitions.forEach(partition -> heirs.put(partition, member));
     }
 
@@ -223,7 +230,7 @@ final class Group {
     private void removeTarget(MemberId member) {
         var former = targets.remove(member);
         if (former != null) {
-            bytes -= former.size() * Footprints.PARTITION_BYTES;
+            transientBytes -= former.size() * Footprints.PARTITION_BYTES;
             former.forEach(partition -> heirs.remove(partition, member));
         }
     }
@@ -232,7 +239,7 @@ final class Group {
     private void putCurrent(MemberId member, CurrentAssignment current) {
         removeCurrent(member);
         currents.put(member, current);
-        bytes += Footprints.assignment(current);
+        transientBytes += Footprints.assignment(current);
         current.assigned().keySet().forEach(partition -> owners.put(partition, member));
         current.revoking().keySet().forEach(partition -> owners.put(partition, member));
     }
@@ -240,7 +247,7 @@ final class Group {
     private void removeCurrent(MemberId member) {
         var former = currents.remove(member);
         if (former != null) {
-            bytes -= Footprints.assignment(former);
+            transientBytes -= Footprints.assignment(former);
             former.assigned().keySet().forEach(partition -> owners.remove(partition, member));
             former.revoking().keySet().forEach(partition -> owners.remove(partition, member));
         }

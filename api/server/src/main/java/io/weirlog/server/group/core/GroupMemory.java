@@ -10,15 +10,23 @@ import java.util.Optional;
 ///
 /// A group is charged to the user whose request last made it grow. So a group that an administrator or an older version
 /// created passes to its consumers, and no user can fill the share of another.
+///
+/// Offsets stay for days, and a log may hold more of them than the budget allows. They must not stop the groups that
+/// exist: these need memory for their members after each restart, and for pending offsets in each transaction. Such
+/// transient state is therefore also admitted beyond the user's share, while all of it fits into half of the budget.
 final class GroupMemory {
     /// The ends of transactions take at most this fraction of the budget.
     private static final int ENDED_TRANSACTIONS_DIVISOR = 4;
+
+    private static final int TRANSIENT_DIVISOR = 2;
 
     private final GroupStore store;
     private final MemoryShares shares;
     private final MemoryBudget budget;
     /// The members of classic groups, which are in no record; for lookups only, since it has no order.
     private final Map<GroupId, Charge> classic = new HashMap<>();
+
+    private long classicBytes;
 
     private record Charge(String user, long bytes) {}
 
@@ -34,6 +42,16 @@ final class GroupMemory {
     /// Makes room for the caller to add `moreBytes` to the group, which is created if necessary, and charges the group
     /// to the caller. Returns the refusal if there is no room.
     Optional<GroupReply.Refused> claim(GroupId id, long moreBytes, Changes changes) {
+        return claim(id, moreBytes, false, changes);
+    }
+
+    /// As [#claim], for members and for pending offsets that will replace committed ones.
+    Optional<GroupReply.Refused> claimTransient(GroupId id, long moreBytes, Changes changes) {
+        var fits = store.transientBytes() + classicBytes + moreBytes <= budget.bytesMax() / TRANSIENT_DIVISOR;
+        return claim(id, moreBytes, fits && store.group(id).isPresent(), changes);
+    }
+
+    private Optional<GroupReply.Refused> claim(GroupId id, long moreBytes, boolean mayExceedShare, Changes changes) {
         if (moreBytes <= 0) {
             return Optional.empty();
         }
@@ -46,7 +64,7 @@ final class GroupMemory {
         // The shares are judged as they will be once the group is the caller's.
         move(stored.bytes(), stored.user(), user);
         move(members.bytes(), members.user(), user);
-        var refusal = makeRoom(id, wanted, changes);
+        var refusal = makeRoom(id, wanted, changes).filter(_ -> !mayExceedShare);
         move(stored.bytes(), user, stored.user());
         move(members.bytes(), user, members.user());
         if (refusal.isEmpty()) {
@@ -93,6 +111,7 @@ final class GroupMemory {
         var former = Optional.ofNullable(classic.remove(id)).orElse(NO_CHARGE);
         move(former.bytes(), former.user(), user);
         shares.add(user, bytes - former.bytes());
+        classicBytes += bytes - former.bytes();
         if (bytes > 0) {
             classic.put(id, new Charge(user, bytes));
         }

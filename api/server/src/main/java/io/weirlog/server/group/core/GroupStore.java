@@ -29,6 +29,7 @@ final class GroupStore {
 
     private final MemoryShares shares;
     private long metadataIndex;
+    private long transientBytes;
 
     private record Unused(long sinceMillis, GroupId group) {
         static Unused of(Group group) {
@@ -44,6 +45,11 @@ final class GroupStore {
     /// The groups that have had no members since then and have no offsets, the longest idle first.
     Stream<GroupId> unusedSince(long wallMillis) {
         return unused.stream().takeWhile(one -> one.sinceMillis() <= wallMillis).map(Unused::group);
+    }
+
+    /// The heap that the members and pending offsets of all groups take.
+    long transientBytes() {
+        return transientBytes;
     }
 
     Optional<Group> group(GroupId id) {
@@ -131,7 +137,9 @@ final class GroupStore {
         if (group.isUnused()) {
             unused.remove(Unused.of(group));
         }
+        transientBytes -= group.transientBytes();
         group.apply(record);
+        transientBytes += group.transientBytes();
         if (group.isUnused()) {
             unused.add(Unused.of(group));
         }

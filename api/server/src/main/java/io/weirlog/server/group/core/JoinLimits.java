@@ -31,7 +31,7 @@ final class JoinLimits {
         if (!before.map(MemberTerms::subscription).equals(Optional.of(terms.subscription()))) {
             more += 2 * Footprints.PARTITION_BYTES * newPartitions(group, terms.subscription());
         }
-        return memory.claim(group.id(), more, changes);
+        return memory.claimTransient(group.id(), more, changes);
     }
 
     /// The partitions of subscribed topics that the group does not assign yet.

@@ -329,6 +329,12 @@ final class Offsets {
         ToLongFunction<String> bytes =
                 note -> transaction.isPresent() ? Footprints.pending(id, note) : Footprints.offset(id, note);
         long formerBytes = former.map(known -> bytes.applyAsLong(known.note())).orElse(0L);
-        return memory.claim(id, bytes.applyAsLong(offset.note()) - formerBytes, changes);
+        long moreBytes = bytes.applyAsLong(offset.note()) - formerBytes;
+        var replaces = committed(id, offset.partition())
+                .filter(known -> bytes.applyAsLong(offset.note()) <= bytes.applyAsLong(known.note()))
+                .isPresent();
+        return transaction.isPresent() && replaces
+                ? memory.claimTransient(id, moreBytes, changes)
+                : memory.claim(id, moreBytes, changes);
     }
 }

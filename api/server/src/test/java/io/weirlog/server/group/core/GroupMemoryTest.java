@@ -101,6 +101,37 @@ class GroupMemoryTest {
     }
 
     @Test
+    void aGroupWhoseUserIsFullStillJoinsAndCommitsInTransactions() {
+        assertEquals(Optional.empty(), ask("shop", commit("billing", "")));
+        fill(i -> commit("shop-" + i, ""));
+        assertEquals(Optional.empty(), ask("shop", join("billing", "a", Subscription.of("orders"))));
+        assertEquals(Optional.empty(), ask("shop", commit("shop-0", "", transaction(7))));
+        assertTrue(ask("shop", commit("shop-1", NOTE, transaction(7))).isPresent(), "the longer note would stay");
+        assertEquals(0, fill(i -> join("new-" + i, "a", Subscription.of("orders"))));
+        assertTrue(fill(i -> commit("shop-0", "", transaction(100 + i))) > 0);
+        assertTrue(loadedBytes() <= BUDGET_BYTES * 5L / 4);
+        assertOthersWork();
+    }
+
+    @Test
+    void classicMembersReturnToALogThatExceedsTheMemory() {
+        IntStream.range(0, 20).forEach(i -> assertEquals(Optional.empty(), ask("", commit("shop-" + i, NOTE))));
+        assertEquals(Optional.empty(), ask("", commit(GroupBench.GROUP.value(), "")));
+        var smaller = new ClassicBench(GroupBench.withMemory(BUDGET_BYTES / 8));
+        smaller.machine.log.addAll(bench.log);
+        smaller.machine.failOver();
+        int generation = smaller.stable("a", "b");
+        assertEquals(
+                List.of(Optional.empty()),
+                smaller.commit(Optional.of(ClassicBench.ref("a", generation)), 0, 5)
+                        .results());
+    }
+
+    private static Optional<GroupRequest.Transaction> transaction(long producerId) {
+        return Optional.of(new GroupRequest.Transaction(producerId, 1));
+    }
+
+    @Test
     void pendingOffsetsAreBounded() {
         assertTrue(fill(i -> commit("shop", NOTE, Optional.of(new GroupRequest.Transaction(i, 1)))) > 0);
         assertOthersWork();
