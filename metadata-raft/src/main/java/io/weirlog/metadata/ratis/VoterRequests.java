@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -37,6 +38,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /// - A voter takes what is meant for another one, as where two come back with each other's addresses. A leader
 ///   would count its answers for both, and the other one would hear of nothing for as long as the connection holds.
 /// - A follower that is sent an entry again before it has written it acknowledges it at once.
+/// - A follower that gets entries over two connections at once fails one of the appends, and counts it as in flight
+///   for good. It never stands for election again.
 /// - A voter that stops logs an error for each message that still arrives.
 final class VoterRequests implements ServerInterceptor {
     private static final long NOTHING = -1;
@@ -50,6 +53,9 @@ final class VoterRequests implements ServerInterceptor {
 
     /// Messages that are being handed to Ratis.
     private final AtomicInteger inFlight = new AtomicInteger();
+
+    /// Held while Ratis takes entries, because its log allows only one appending thread.
+    private final ReentrantLock appending = new ReentrantLock();
 
     private volatile boolean closed;
 
@@ -127,9 +133,12 @@ final class VoterRequests implements ServerInterceptor {
                 } else if (isForAnother(message)) {
                     refuse(Status.FAILED_PRECONDITION.withDescription(
                             "this is controller " + self + ", and another one was meant"));
-                } else {
-                    super.onMessage(
-                            message instanceof AppendEntriesRequestProto append ? (Q) vouched(append) : message);
+                } else if (!(message instanceof AppendEntriesRequestProto append)) {
+                    super.onMessage(message);
+                } else if (append.getEntriesCount() == 0) {
+                    super.onMessage((Q) vouched(append));
+                } else if (!appendAlone(() -> super.onMessage((Q) vouched(append)))) {
+                    refuse(Status.UNAVAILABLE.withDescription("controller " + self + " still writes earlier entries"));
                 }
             }
 
@@ -145,6 +154,24 @@ final class VoterRequests implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    /// Returns false, without running it, if another append does not end in time.
+    private boolean appendAlone(Runnable append) {
+        try {
+            if (!appending.tryLock(WRITE_SECONDS_MAX, TimeUnit.SECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        try {
+            append.run();
+            return true;
+        } finally {
+            appending.unlock();
+        }
     }
 
     /// Refuses all further messages, and waits a moment for those in flight.

@@ -29,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
@@ -48,6 +49,8 @@ class OverlappingAppendsTest {
     private static final BrokerId LEADER = new BrokerId(1);
     private static final BrokerId FOLLOWER = new BrokerId(2);
     private static final long TERM = 5;
+    /// An append of so many entries blocks until the log's writer goes on.
+    private static final long MORE_THAN_QUEUED = RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT + 10;
     /// Where Ratis writes its log, and where it has taken what a leader sent.
     private static final String WRITES = "SegmentedRaftLogWorker.runWorker";
 
@@ -57,6 +60,7 @@ class OverlappingAppendsTest {
     Path directory;
 
     private final Semaphore taken = new Semaphore(0);
+    private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 
     @AfterEach
     void removeCode() {
@@ -138,6 +142,27 @@ class OverlappingAppendsTest {
         }
     }
 
+    /// Ratis fails an append that overlaps another, and then counts it as in flight for good. That follower would never
+    /// stand for election again, and the other voter cannot win without its entries.
+    @Test
+    void anAppendWaitsForTheOneOfTheOtherConnection() throws Exception {
+        try (var leader = new Leader()) {
+            var both = List.of(leader.former, leader.anew);
+            for (var connection : both) {
+                connection.send(append(0, 1));
+                awaitTaken();
+            }
+            both.forEach(connection -> connection.send(append(0, MORE_THAN_QUEUED)));
+            assertNull(failures.poll(1, TimeUnit.SECONDS));
+
+            leader.letWrite();
+            for (var connection : both) {
+                assertEquals(1, connection.answer().getMatchIndex());
+                assertEquals(MORE_THAN_QUEUED, connection.answer().getMatchIndex());
+            }
+        }
+    }
+
     private static boolean await(CountDownLatch latch) {
         try {
             latch.await();
@@ -177,7 +202,7 @@ class OverlappingAppendsTest {
     }
 
     /// One of the leader's connections to the follower.
-    private static final class Connection implements StreamObserver<AppendEntriesReplyProto>, AutoCloseable {
+    private final class Connection implements StreamObserver<AppendEntriesReplyProto>, AutoCloseable {
         private final ManagedChannel channel;
         private final StreamObserver<AppendEntriesRequestProto> requests;
         private final BlockingQueue<AppendEntriesReplyProto> answers = new LinkedBlockingQueue<>();
@@ -207,7 +232,9 @@ class OverlappingAppendsTest {
         }
 
         @Override
-        public void onError(Throwable failure) {}
+        public void onError(Throwable failure) {
+            failures.add(failure);
+        }
 
         @Override
         public void onCompleted() {}
