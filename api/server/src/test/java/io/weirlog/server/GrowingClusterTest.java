@@ -14,7 +14,10 @@ import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import io.weirlog.v1.InitTransactionsRequest;
+import io.weirlog.v1.ListReassignmentsRequest;
 import io.weirlog.v1.OffsetCommit;
+import io.weirlog.v1.PlanReassignmentRequest;
+import io.weirlog.v1.PlannedMove;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +79,18 @@ class GrowingClusterTest {
 
             var fetch = FetchOffsetsRequest.newBuilder().setGroupId("readers").build();
             assertEquals("kept", node.groups().fetchOffsets(fetch).getOffsets(0).getNote());
+
+            var evacuation =
+                    PlanReassignmentRequest.newBuilder().setEvacuatedBrokerId(1).build();
+            await(() -> node.admin()
+                            .listReassignments(ListReassignmentsRequest.getDefaultInstance())
+                            .getReassignmentsCount()
+                    == 0);
+            assertEquals(
+                    List.of("orders"),
+                    node.admin().planReassignment(evacuation).getMovesList().stream()
+                            .map(PlannedMove::getTopic)
+                            .toList());
         }
     }
 }
