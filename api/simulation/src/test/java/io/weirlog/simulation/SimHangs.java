@@ -2,6 +2,8 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.core.TopicConfigs;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -122,12 +124,24 @@ final class SimHangs {
                 leader);
         cluster.runFor(SETTLE_MICROS);
         ClusterOracle.check(
-                cluster.latestPartition(id).equals(moved)
-                        && !moved.inSyncReplicas().contains(leader),
+                isNeeded(leader, moved)
+                        ? cluster.latestPartition(id).leader().equals(moved.leader())
+                        : cluster.latestPartition(id).equals(moved)
+                                && !moved.inSyncReplicas().contains(leader),
                 "liveness: the disk of %s hangs, and its replica does not stay out of sync",
                 leader);
         world.count("hung leader replaced at rest");
         end();
+    }
+
+    /// A replica that `min.insync.replicas` needs may join again, as a follower.
+    private boolean isNeeded(BrokerId replica, PartitionImage partition) {
+        var topic = cluster.metadata.latest().topics().byId(ClusterSim.TOPIC).orElseThrow();
+        int minimum = TopicConfigs.effective(topic.configs()).intValue(TopicConfigs.MIN_INSYNC_REPLICAS);
+        long others = partition.inSyncReplicas().stream()
+                .filter(other -> !other.equals(replica))
+                .count();
+        return others < Math.min(minimum, partition.settledReplicas().size());
     }
 
     private void checkThatNothingMoves(TopicPartition id) {

@@ -24,12 +24,13 @@ import java.util.TreeSet;
 /// A replica is *outpaced* by an in-sync replica whose broker is in service and was just heard from, and whose disk
 /// is several times faster. Where all disks are slow alike, no replica is outpaced and nothing moves.
 ///
-/// | its disk   | an outpaced replica                          | condition                                    |
-/// |------------|----------------------------------------------|----------------------------------------------|
-/// | late       | leaves the in-sync set, if it leads          |                                              |
-/// | late       | leaves the in-sync set, if it follows        | `min.insync.replicas` remain                 |
-/// | late       | is barred from joining                       |                                              |
-/// | recovering | is barred from joining                       | `min.insync.replicas` are in sync            |
+/// | its disk           | an outpaced replica                   | condition                                |
+/// |--------------------|---------------------------------------|------------------------------------------|
+/// | late               | leaves the in-sync set, if it leads   |                                          |
+/// | late               | leaves the in-sync set, if it follows | `min.insync.replicas` others are in sync |
+/// | late or recovering | is barred from joining                | the same                                 |
+///
+/// A disk that is late all the time still stores records, so a replica that the minimum needs is never barred.
 ///
 /// A replica leaves by the command with which a failed one leaves, which every version applies alike. The bar is
 /// needed because a hung replica of an idle partition has every record, so its leader would take it back at once.
@@ -66,16 +67,16 @@ public final class LateReplicas {
                 var partition = image.partition(id).orElse(null);
                 if (disk.state() == DiskDelay.State.SLOW
                         || partition == null
-                        || !isOutpaced(image, nowMillis, id, partition, disk.delayMillis())) {
+                        || !isOutpaced(image, nowMillis, id, partition, disk)) {
                     continue;
                 }
-                int spare = partition.inSyncReplicas().size() - minInSync(image, id, partition);
-                boolean late = disk.state() == DiskDelay.State.LATE;
-                if (late || spare >= 0) {
+                boolean isSpare = isSpare(image, id, partition, broker);
+                if (isSpare) {
                     report.barred().add(id);
                 }
+                boolean late = disk.state() == DiskDelay.State.LATE;
                 boolean leads = partition.leader().equals(Optional.of(broker));
-                if (late && partition.inSyncReplicas().contains(broker) && (leads || spare > 0)) {
+                if (late && partition.inSyncReplicas().contains(broker) && (leads || isSpare)) {
                     // Leaders first: all writers wait for those.
                     changes.add(leads ? 0 : changes.size(), leave(image, id, partition, broker));
                 }
@@ -112,26 +113,34 @@ public final class LateReplicas {
         return image.broker(id).filter(broker -> broker.epoch().equals(epoch)).isPresent();
     }
 
-    /// A broker that has died reports no delay either, hence the age of the report.
+    /// A broker that has died reports no delay either, hence the age of the report. One that drains needs a
+    /// successor, and a disk that answers again will do.
     private boolean isOutpaced(
-            MetadataImage image, long nowMillis, TopicPartition id, PartitionImage partition, long delayMillis) {
+            MetadataImage image, long nowMillis, TopicPartition id, PartitionImage partition, DiskDelay disk) {
+        boolean late = disk.state() == DiskDelay.State.LATE;
         return partition.inSyncReplicas().stream().anyMatch(other -> {
             var report = reports.get(other);
             return report != null
                     && nowMillis - report.atMillis() < freshMillis
                     && image.broker(other)
-                            .filter(broker -> !broker.fenced() && broker.epoch().equals(report.epoch()))
+                            .filter(broker -> !broker.fenced() && (late || !broker.draining()))
+                            .filter(broker -> broker.epoch().equals(report.epoch()))
                             .isPresent()
-                    && report.delaysMillis().getOrDefault(id, 0L) < delayMillis / FASTER;
+                    && report.delaysMillis().getOrDefault(id, 0L) < disk.delayMillis() / FASTER;
         });
     }
 
-    private static int minInSync(MetadataImage image, TopicPartition id, PartitionImage partition) {
+    /// Whether `min.insync.replicas` are in sync without this broker's replica.
+    private static boolean isSpare(MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId broker) {
         var configs =
                 TopicConfigs.effective(image.topic(id.topicId()).orElseThrow().configs());
-        return Math.min(
+        int minimum = Math.min(
                 configs.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
                 partition.settledReplicas().size());
+        long others = partition.inSyncReplicas().stream()
+                .filter(other -> !other.equals(broker))
+                .count();
+        return others >= minimum;
     }
 
     private static IsrChange leave(MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId broker) {

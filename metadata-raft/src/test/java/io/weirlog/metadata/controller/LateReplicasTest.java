@@ -2,6 +2,7 @@ package io.weirlog.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -62,6 +63,10 @@ class LateReplicasTest {
                 Commands.request(), id, image().broker(id).orElseThrow().epoch(), changes));
         late.proposalEnded(id);
         return changes.size();
+    }
+
+    private BrokerEpoch epoch(int broker) {
+        return image().broker(new BrokerId(broker)).orElseThrow().epoch();
     }
 
     private DiskDelay disk(State diskState, long delayMillis) {
@@ -152,20 +157,51 @@ class LateReplicasTest {
         assertEquals(1, led(1));
     }
 
+    /// A disk that is late all the time still stores records. A bar would refuse `acks=all` for as long.
     @Test
-    void theMinimumKeepsALateFollowerAndLetsARecoveringReplicaJoin() {
+    void aReplicaThatTheMinimumNeedsOnlyStopsLeading() {
         cluster(3, 3);
         beat(2);
 
         assertEquals(1, beat(1, disk(State.LATE, 3_000)));
         assertEquals(0, led(1));
         assertEquals(2, inSync(1));
+        assertEquals(Map.of(), late.barred(nowMillis));
 
+        assertEquals(0, beat(1, disk(State.LATE, 3_500)));
+        assertEquals(Map.of(), late.barred(nowMillis));
+    }
+
+    @Test
+    void aBarEndsWhenAnotherReplicaFails() {
+        cluster(3, 2);
+        beat(2);
+        assertEquals(3, beat(1, disk(State.LATE, 3_000)));
+
+        apply(Commands.fence(3, epoch(3)));
+        beat(1, disk(State.LATE, 3_500));
+
+        assertEquals(Map.of(), late.barred(nowMillis));
+    }
+
+    /// The leader needs a successor, and a recovering disk may be distrusted for minutes.
+    @Test
+    void aBarEndsWhenTheLastOtherReplicaIsToStop() {
+        cluster(3, 1);
+        beat(2);
+        assertEquals(3, beat(1, disk(State.LATE, 3_000)));
+        apply(Commands.fence(3, epoch(3)));
         beat(1, disk(State.RECOVERING, 3_000));
-        var barred = late.barred(nowMillis).getOrDefault(new BrokerId(1), Set.of());
-        assertEquals(2, barred.size());
-        barred.forEach(id -> assertEquals(
-                3, image().partition(id).orElseThrow().inSyncReplicas().size()));
+        assertEquals(Map.of(new BrokerId(1), Set.copyOf(all)), late.barred(nowMillis));
+
+        apply(Commands.drain(2, epoch(2)));
+        beat(1, disk(State.RECOVERING, 3_000));
+
+        assertEquals(3, led(2));
+        assertEquals(Map.of(), late.barred(nowMillis));
+
+        beat(1, disk(State.LATE, 3_000));
+        assertEquals(Set.of(new BrokerId(1)), late.barred(nowMillis).keySet(), "a disk that hangs is no successor");
     }
 
     @Test
