@@ -35,7 +35,7 @@ final class QuorumCluster implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     private final Path directory;
-    private final QuorumConfig.Tuning tuning;
+    private QuorumConfig.Tuning tuning;
     private final List<QuorumConfig.Voter> formers;
     private final Map<Integer, Endpoint> endpoints = new HashMap<>();
     private final TreeMap<Integer, MetadataQuorum> running = new TreeMap<>();
@@ -52,6 +52,12 @@ final class QuorumCluster implements AutoCloseable {
         this.formers = IntStream.rangeClosed(1, formers)
                 .mapToObj(id -> new QuorumConfig.Voter(new BrokerId(id), proxies.getOrDefault(id, endpoint(id))))
                 .toList();
+    }
+
+    /// For the members that start from now on.
+    QuorumCluster tune(QuorumConfig.Tuning changed) {
+        tuning = changed;
+        return this;
     }
 
     Endpoint endpoint(int id) {

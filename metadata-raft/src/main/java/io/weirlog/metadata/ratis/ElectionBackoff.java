@@ -5,6 +5,7 @@ package io.weirlog.metadata.ratis;
 /// | event                                                     | timeout                               |
 /// |-----------------------------------------------------------|---------------------------------------|
 /// | the third new term without a lasting leader, and each next | doubles, up to eight times the base   |
+/// | this voter gives up leading because of its disk           | eight times the base                  |
 /// | a leader has lasted for another [#LASTING_MILLIS]          | halves, down to the base              |
 ///
 /// A voter without a majority begins no terms (pre-vote), so an outage does not slow down the election that ends it.
@@ -26,6 +27,13 @@ final class ElectionBackoff {
         this.baseMillis = baseMillis;
         this.term = term;
         this.ledSinceMillis = nowMillis;
+    }
+
+    /// Returns the timeout from now on, which lets the other voters stand for election first.
+    int standBack(long nowMillis) {
+        factor = FACTOR_MAX;
+        ledSinceMillis = nowMillis;
+        return baseMillis * factor;
     }
 
     /// Returns the timeout from now on. Several terms between two calls count as one: this voter was away.

@@ -205,8 +205,17 @@ final class RatisMembership {
     ///
     /// @return whether it does
     CompletableFuture<Boolean> handOver(BrokerId heir, Duration timeout) {
+        return transfer(peerId(heir), timeout);
+    }
+
+    /// Ends this node's leadership without an heir. The voters elect the next leader after their election timeout.
+    CompletableFuture<Boolean> stepDown(Duration timeout) {
+        return transfer(null, timeout);
+    }
+
+    private CompletableFuture<Boolean> transfer(@Nullable RaftPeerId heir, Duration timeout) {
         var request = new TransferLeadershipRequest(
-                clientId, ownId, groupId, callIds.incrementAndGet(), peerId(heir), timeout.toMillis());
+                clientId, ownId, groupId, callIds.incrementAndGet(), heir, timeout.toMillis());
         CompletableFuture<RaftClientReply> reply;
         try {
             reply = server.transferLeadershipAsync(request);

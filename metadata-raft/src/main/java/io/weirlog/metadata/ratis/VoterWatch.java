@@ -66,12 +66,12 @@ final class VoterWatch implements AutoCloseable {
             if (wanted > electionMillis) {
                 LOG.warn("elections keep failing: the election timeout is {} ms for now", wanted);
             }
-            adjustable.set(wanted);
-            electionMillis = division.properties().maxRpcTimeoutMs();
             // A late look shows a paused or starved process, and not a slow disk.
             var heir = flush.step(Math.min(now - lookedMillis, 2 * LOOK_MILLIS), sight(division));
             lookedMillis = now;
             flushWaitMillis = flush.waitMillis();
+            adjustable.set(heir.isPresent() ? backoff.standBack(now) : wanted);
+            electionMillis = division.properties().maxRpcTimeoutMs();
             heir.ifPresent(voter -> handOver(voter, now));
         } catch (RuntimeException | OutOfMemoryError e) {
             if (info.isAlive() && !timer.isShutdown()) {
@@ -107,11 +107,19 @@ final class VoterWatch implements AutoCloseable {
         LOG.warn("the metadata's disk has not answered for {} ms: controller {} takes over", flushWaitMillis, heir);
         Thread.ofVirtual().name("metadata-hand-over").start(() -> {
             try {
-                var _ = membership.handOver(heir, HAND_OVER_MAX);
+                var _ = membership.handOver(heir, HAND_OVER_MAX).thenAccept(this::stepDownUnless);
             } finally {
                 asking.set(false);
             }
         });
+    }
+
+    /// Ratis refuses a hand-over until the term's first entry or a change of the voters is committed, and both need
+    /// this voter's disk.
+    private void stepDownUnless(boolean handedOver) {
+        if (!handedOver && flushWaitMillis >= timeouts.flushMillis()) {
+            var _ = membership.stepDown(HAND_OVER_MAX);
+        }
     }
 
     private static long nowMillis() {
