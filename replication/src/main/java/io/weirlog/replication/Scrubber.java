@@ -22,8 +22,12 @@ import org.slf4j.LoggerFactory;
 /// Reads all of a broker's logs again and again, to find damage before a reader meets it, and while another replica
 /// still has a good copy (L3). Thread-safe.
 public final class Scrubber {
-    /// Requested scrubs that are running, or whose results are kept.
+    /// Requested scrubs that are running.
     static final int REQUESTS_MAX = 16;
+
+    /// Requested scrubs that are running, or whose results are kept. A caller whose result is gone starts over, so
+    /// results must outlast the scrubs of all callers that wait.
+    private static final int REMEMBERED_MAX = 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final long CLOSE_MILLIS_MAX = 2_000;
@@ -116,13 +120,16 @@ public final class Scrubber {
     }
 
     private boolean makeRoom() {
+        if (requests.values().stream().filter(scrub -> !scrub.isDone()).count() >= REQUESTS_MAX) {
+            return false;
+        }
         var oldest = requests.values().iterator();
-        while (requests.size() >= REQUESTS_MAX && oldest.hasNext()) {
+        while (requests.size() >= REMEMBERED_MAX && oldest.hasNext()) {
             if (oldest.next().isDone()) {
                 oldest.remove();
             }
         }
-        return requests.size() < REQUESTS_MAX;
+        return true;
     }
 
     private void distribute(RequestedScrub scrub, TopicId topic, Collection<Integer> partitions) {

@@ -186,6 +186,18 @@ class ScrubberTest {
         assertEquals(List.of(7), scrub(late, 7).unread());
     }
 
+    /// A caller that finds its result gone starts over, so many callers would keep each other from ever finishing.
+    @Test
+    void resultsOutlastTheScrubsOfAHundredOtherCallers() throws Exception {
+        start(OFF);
+        var id = UUID.randomUUID();
+        var result = scrub(id, 0);
+        for (var i = 0; i < 100; i++) {
+            request(new UUID(0, i), 7);
+        }
+        assertEquals(result, request(id, 0));
+    }
+
     @Test
     void theCheckpointKeepsItsFormatAndSurvivesABadClock() throws IOException {
         var file = folder.resolve(ScrubCheckpoint.FILE);
