@@ -31,6 +31,7 @@ final class DecoupledOutput extends OutputStream {
     private final Thread writer;
     private int backlogBytes;
     private boolean stalled;
+    private long waitNanosMax = WAIT_NANOS_MAX;
     private long dropped;
 
     DecoupledOutput(OutputStream target) {
@@ -56,18 +57,20 @@ final class DecoupledOutput extends OutputStream {
             backlogBytes += length;
             arrived.signal();
             if (!stalled && !Thread.currentThread().equals(writer)) {
-                stalled = !awaitWritten(WAIT_NANOS_MAX);
+                stalled = !awaitWritten(waitNanosMax);
             }
         } finally {
             lock.unlock();
         }
     }
 
-    /// Gives the backlog a last chance before the process ends.
+    /// Gives the backlog a last chance before the process ends. Other shutdown hooks may log afterwards, and any of
+    /// their lines may be the last, so those get as much time.
     void drain() {
         lock.lock();
         try {
-            var _ = awaitWritten(DRAIN_NANOS_MAX);
+            waitNanosMax = DRAIN_NANOS_MAX;
+            var _ = awaitWritten(waitNanosMax);
         } finally {
             lock.unlock();
         }

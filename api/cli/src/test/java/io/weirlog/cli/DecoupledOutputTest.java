@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,5 +46,14 @@ class DecoupledOutputTest {
         output.write("next".getBytes(UTF_8));
         await(() -> written.size() > kept.length());
         assertEquals(kept + "next", written.toString(UTF_8));
+    }
+
+    /// Shutdown hooks run at the same time, so a node logs its stop after the drain.
+    @Test
+    void aLineAfterTheDrainWaitsForASlowOutput() throws Exception {
+        output.drain();
+        var _ = thawed.completeOnTimeout(null, 250, TimeUnit.MILLISECONDS);
+        output.write("stopped".getBytes(UTF_8));
+        assertEquals("stopped", written.toString(UTF_8));
     }
 }
