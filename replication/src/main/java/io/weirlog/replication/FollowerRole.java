@@ -151,7 +151,10 @@ final class FollowerRole implements PartitionRole, LeaderLink.User {
     @Override
     public void changed(PartitionAssignment changed) {
         step(new FollowerEvent.Assigned(
-                changed.isComplete(services.self()), changed.logConfig().wasCompacted(), changed.losslessSince()));
+                changed.isComplete(services.self()),
+                changed.logConfig().wasCompacted(),
+                changed.elections().cleanSince(),
+                changed.allowsLossAt(services.self())));
     }
 
     @Override

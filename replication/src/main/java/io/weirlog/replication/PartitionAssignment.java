@@ -74,10 +74,10 @@ public record PartitionAssignment(
         return metadata.inSync().contains(replica) || elections.eligible().contains(replica);
     }
 
-    /// The epoch from which on the leader must have all committed records. A topic that allows unclean elections
-    /// promises nothing: its last complete replica leads with whatever it has ([Shortfall]).
-    Optional<LeaderEpoch> losslessSince() {
-        return elections.unclean() ? Optional.empty() : elections.cleanSince();
+    /// Whether the replica may give up committed records that its leader lacks (R12). A topic that allows unclean
+    /// elections consents to that: its last complete replica leads with whatever it has ([Shortfall]).
+    boolean allowsLossAt(BrokerId replica) {
+        return elections.unclean() && !metadata.inSync().contains(replica);
     }
 
     boolean hasCompleteBesides(BrokerId replica) {

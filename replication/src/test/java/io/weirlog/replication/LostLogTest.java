@@ -211,6 +211,20 @@ class LostLogTest extends ThreeBrokers {
         assertHealed();
     }
 
+    /// The followers were in sync when the leader was elected.
+    @Test
+    void followersGiveUpWhatTheLeaderLacksIfTheTopicAllowsIt() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        delete(first());
+        copy(older(), first());
+        lagMax = Duration.ofMillis(750);
+        restartWith(ALL);
+        await(() -> controller().current().metadata().inSync().equals(List.of(ONE)));
+        assertEquals(10, highWatermark(TWO));
+        controller().allowUncleanElections();
+        awaitSameLogs(ALL, 4);
+    }
+
     @Test
     @SuppressWarnings("try") // The log is closed before its folder is deleted, and opened again.
     void anOnlyReplicaContinuesWithoutItsRecords() throws Exception {

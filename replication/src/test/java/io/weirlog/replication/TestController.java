@@ -10,6 +10,7 @@ import io.weirlog.replication.core.PartitionMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ final class TestController implements IsrController {
     private final TopicPartition id;
     private final LogConfig config;
     private final Consumer<PartitionAssignment> publish;
+    private PartitionAssignment.Elections elections = PartitionAssignment.Elections.IN_SYNC_ONLY;
     private PartitionAssignment current;
 
     /// @param publish brings a new assignment to all brokers
@@ -48,7 +50,7 @@ final class TestController implements IsrController {
     }
 
     private PartitionAssignment assignment(Optional<BrokerId> leader, PartitionMetadata metadata) {
-        return new PartitionAssignment(id, "orders", leader, metadata, config);
+        return new PartitionAssignment(id, "orders", leader, metadata, Set.of(), elections, config);
     }
 
     synchronized PartitionAssignment current() {
@@ -91,6 +93,13 @@ final class TestController implements IsrController {
                         inSync,
                         before.inSyncMin(),
                         before.brokers()));
+        publish();
+    }
+
+    /// Sets `unclean.leader.election.enable=true`.
+    synchronized void allowUncleanElections() {
+        elections = new PartitionAssignment.Elections(Set.of(), true, Optional.empty());
+        current = assignment(current.leader(), current.metadata());
         publish();
     }
 

@@ -13,10 +13,14 @@ import java.util.Optional;
 ///   follower becomes complete again only after it has truncated.
 /// - The metadata record no unclean election since its last committed record was written. That does not count for a
 ///   compacted log, whose leader may know the start of an epoch only roughly.
+///
+/// The topic's consent overrides both, once the follower has left the in-sync set. Otherwise a follower that stays
+/// eligible would refuse for ever, and the operator could not choose the leader's log.
 final class CommittedRecords {
     private final LogOutline log;
     private boolean wasComplete;
     private boolean wasCompacted;
+    private boolean lossAllowed;
     private Optional<LeaderEpoch> losslessSince = Optional.empty();
 
     CommittedRecords(LogOutline log) {
@@ -25,15 +29,16 @@ final class CommittedRecords {
 
     /// @return whether a truncation that was refused may be allowed now
     boolean assigned(FollowerEvent.Assigned assigned) {
+        var isRelaxed = (assigned.lossAllowed() && !lossAllowed) || (assigned.compacted() && !wasCompacted);
         wasComplete |= assigned.complete();
         wasCompacted |= assigned.compacted();
-        var isRelaxed = losslessSince.isPresent() && assigned.losslessSince().isEmpty();
+        lossAllowed = assigned.lossAllowed();
         losslessSince = assigned.losslessSince();
         return isRelaxed;
     }
 
     boolean mayCutTo(Offset end, Offset highWatermark) {
-        if (!end.isBefore(highWatermark) || !log.start().isBefore(highWatermark)) {
+        if (lossAllowed || !end.isBefore(highWatermark) || !log.start().isBefore(highWatermark)) {
             return true;
         }
         return !wasComplete

@@ -17,7 +17,8 @@ public sealed interface FollowerEvent {
     /// @param complete whether this replica is in sync or eligible
     /// @param compacted whether the topic is
     /// @param losslessSince the leader has all committed records of this and later epochs; empty if that is unknown
-    record Assigned(boolean complete, boolean compacted, Optional<LeaderEpoch> losslessSince)
+    /// @param lossAllowed whether the topic allows unclean elections, and this replica is not in sync
+    record Assigned(boolean complete, boolean compacted, Optional<LeaderEpoch> losslessSince, boolean lossAllowed)
             implements FollowerEvent {}
 
     /// The disk has no room for batches, as long as this follower lasts. It only asks where the leader's log starts.

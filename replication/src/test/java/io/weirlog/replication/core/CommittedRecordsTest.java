@@ -20,8 +20,13 @@ class CommittedRecordsTest {
             new StreamSession(0),
             0);
 
+    private static FollowerEvent assigned(boolean complete, boolean compacted, int losslessSince, boolean lossAllowed) {
+        return new FollowerEvent.Assigned(
+                complete, compacted, Optional.of(new LeaderEpoch(losslessSince)), lossAllowed);
+    }
+
     private void connect(boolean compacted, int losslessSince) {
-        follower.step(new FollowerEvent.Assigned(false, compacted, Optional.of(new LeaderEpoch(losslessSince))));
+        follower.step(assigned(false, compacted, losslessSince, false));
         follower.step(new FollowerEvent.Connected());
     }
 
@@ -40,9 +45,27 @@ class CommittedRecordsTest {
         assertEquals(List.of(new FollowerEffect.ReportLeaderLacks(new Offset(79))), leaderEndsAt(79));
         assertEquals(List.of(), follower.step(new FollowerEvent.Tick(60_000)));
 
-        var effects = follower.step(new FollowerEvent.Assigned(false, false, Optional.empty()));
+        var effects = follower.step(assigned(false, false, 3, true));
         assertInstanceOf(FollowerEffect.Send.class, effects.getFirst());
         assertEquals(cutTo(79), leaderEndsAt(79));
+    }
+
+    @Test
+    void anEligibleFollowerGivesThemUpTooIfTheTopicAllowsTheLoss() {
+        follower.step(assigned(true, false, 4, false));
+        follower.step(new FollowerEvent.Connected());
+        assertEquals(List.of(new FollowerEffect.ReportLeaderLacks(new Offset(79))), leaderEndsAt(79));
+        follower.step(assigned(true, false, 4, true));
+        assertEquals(cutTo(79), leaderEndsAt(79));
+    }
+
+    /// The leader may learn of the new cleanup policy first.
+    @Test
+    void theFollowerAsksAgainWhenTheTopicBecomesCompacted() {
+        connect(false, 3);
+        assertEquals(List.of(new FollowerEffect.ReportLeaderLacks(new Offset(50))), leaderEndsAt(50));
+        follower.step(assigned(false, true, 3, false));
+        assertEquals(cutTo(50), leaderEndsAt(50));
     }
 
     @Test
