@@ -143,7 +143,7 @@ public final class BrokerLiveness {
     private final TreeMap<BrokerId, Session> sessions = new TreeMap<>();
     private final Map<Long, BrokerId> streams = new HashMap<>();
     /// The draining brokers whose drain was cancelled while they could not serve. The next controller does not
-    /// know them. Empty from the level of [Feature#DRAINS_ARE_CANCELLED_IN_THE_LOG] on.
+    /// know them. None is added from the level of [Feature#DRAINS_ARE_CANCELLED_IN_THE_LOG] on.
     private final Map<BrokerId, BrokerEpoch> deferredCancels = new TreeMap<>();
     private boolean active;
     private long tickedAtMillis;

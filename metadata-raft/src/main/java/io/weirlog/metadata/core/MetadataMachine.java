@@ -11,6 +11,9 @@ import java.util.List;
 /// A refusal is kept like any other answer: an earlier attempt of the same request may still be on its way, and
 /// must not be applied after its sender was told that nothing was done. Only a refusal that passes by itself is
 /// not.
+///
+/// The answer to a generation is not kept either. Repeating that command changes nothing, and busy brokers would keep
+/// the window of answers full in every snapshot.
 public final class MetadataMachine {
     private MetadataMachine() {}
 
@@ -26,7 +29,8 @@ public final class MetadataMachine {
         for (var event : decision.events()) {
             current = current.evolve(event);
         }
-        boolean kept = !decision.mayPass() || !current.has(Feature.MISSING_BROKERS_MAY_COME);
+        boolean kept = !(command instanceof MetadataCommand.RecordGeneration)
+                && (!decision.mayPass() || !current.has(Feature.MISSING_BROKERS_MAY_COME));
         return new Applied(
                 kept ? current.answered(command, decision.reply()) : current, decision.events(), decision.reply());
     }

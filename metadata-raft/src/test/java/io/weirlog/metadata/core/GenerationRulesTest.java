@@ -55,6 +55,21 @@ class GenerationRulesTest {
         return new MetadataCommand.RecordGeneration(Commands.request(), ONE, cluster.epoch(1), directory, generation);
     }
 
+    /// A busy directory records one every few seconds, and each kept answer is part of every snapshot.
+    @Test
+    void recordedGenerationsLeaveNoAnswersBehind() {
+        crash(2);
+        var answers = cluster.state().requests().answers().size();
+        var first = record(DISK, 8);
+        cluster.accepted(first);
+        for (var generation = 9; generation <= 100; generation++) {
+            cluster.accepted(record(DISK, generation));
+        }
+        cluster.accepted(first);
+        assertEquals(Map.of(DISK, 100L), cluster.state().generations(ONE));
+        assertEquals(answers, cluster.state().requests().answers().size());
+    }
+
     @Test
     void anOlderCopyIsNotElectedAndAnotherReplicaIs() {
         crash(2);
