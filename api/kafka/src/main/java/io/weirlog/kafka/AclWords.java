@@ -46,6 +46,10 @@ final class AclWords {
         var entry = binding.entry();
         var type = pattern.resourceType();
         var operation = entry.operation();
+        // These would otherwise become a literal rule, a denial, and a rule for all hosts.
+        if (binding.isUnknown() || entry.host().isEmpty()) {
+            throw Errors.INVALID_REQUEST.exception("the rule has an unknown element, or an empty host");
+        }
         if (!entry.principal().startsWith(USER)) {
             throw Errors.INVALID_REQUEST.exception("there are only users, so a principal begins with " + USER);
         }

@@ -59,6 +59,7 @@ final class ClassicDescriptions {
     private static DescribedGroup undescribed(ApiException failure, short version) {
         if (version >= NOT_FOUND_SINCE) {
             return new DescribedGroup()
+                    .setGroupState(failure instanceof GroupIdNotFoundException ? GroupState.DEAD.toString() : "")
                     .setErrorCode(Errors.forException(failure).code())
                     .setErrorMessage(failure.getMessage());
         }
@@ -96,7 +97,7 @@ final class ClassicDescriptions {
                 .setMemberId(member.member().value())
                 .setGroupInstanceId(terms.instance().map(InstanceId::value).orElse(null))
                 .setClientId(terms.clientId())
-                .setClientHost(terms.clientHost())
+                .setClientHost(terms.clientHost().isEmpty() ? "" : "/" + terms.clientHost())
                 .setMemberMetadata(member.metadata().toArray())
                 .setMemberAssignment(member.assignment().toArray());
     }

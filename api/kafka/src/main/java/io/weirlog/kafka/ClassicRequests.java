@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Translates the requests of members of classic groups, in which one member assigns the partitions.
 final class ClassicRequests {
@@ -98,10 +99,7 @@ final class ClassicRequests {
                 .forEach(one -> assignments.put(new MemberId(one.memberId()), OpaqueBytes.of(one.assignment())));
         var sync = new ClassicRequest.Sync(
                 new GroupId(request.groupId()),
-                new ClassicRequest.Ref(
-                        new MemberId(request.memberId()),
-                        request.generationId(),
-                        Optional.ofNullable(request.groupInstanceId()).map(InstanceId::new)),
+                member(new MemberId(request.memberId()), request.generationId(), request.groupInstanceId()),
                 Optional.ofNullable(request.protocolType()),
                 Optional.ofNullable(request.protocolName()),
                 assignments);
@@ -117,6 +115,15 @@ final class ClassicRequests {
         });
     }
 
+    /// A client that has just reset its member id may send the empty one. It joins again after this error.
+    static ClassicRequest.Ref member(MemberId member, int generation, @Nullable String instance) {
+        if (member.value().isEmpty() && instance == null) {
+            throw Errors.UNKNOWN_MEMBER_ID.exception("the member id is empty");
+        }
+        return new ClassicRequest.Ref(
+                member, generation, Optional.ofNullable(instance).map(InstanceId::new));
+    }
+
     /// Java consumers end when a SyncGroup is answered that the coordinator loads. Kafka's has them join again, too.
     static ApiException syncFailure(ApiException error) {
         return error instanceof CoordinatorLoadInProgressException
@@ -127,10 +134,7 @@ final class ClassicRequests {
     CompletableFuture<Reply> heartbeat(HeartbeatRequestData request, RequestContext context) {
         var heartbeat = new ClassicRequest.Heartbeat(
                 new GroupId(request.groupId()),
-                new ClassicRequest.Ref(
-                        new MemberId(request.memberId()),
-                        request.generationId(),
-                        Optional.ofNullable(request.groupInstanceId()).map(InstanceId::new)));
+                member(new MemberId(request.memberId()), request.generationId(), request.groupInstanceId()));
         return groups.ask(heartbeat).handle((_, failure) -> {
             // While it loads, Kafka's coordinator answers heartbeats without an error, and clients expect no other
             // answer. Sessions begin once it has loaded.

@@ -42,6 +42,7 @@ final class ClusterView {
     private static final int IDS_SINCE = 12;
 
     private static final byte BROKERS = 1;
+    private static final byte CONTROLLERS = 2;
 
     private final String clusterId;
     private final TopicLookup topics;
@@ -186,6 +187,9 @@ final class ClusterView {
     }
 
     CompletableFuture<Reply> describe(DescribeClusterRequestData request, RequestContext context) {
+        if (request.endpointType() == CONTROLLERS) {
+            throw Errors.MISMATCHED_ENDPOINT_TYPE.exception("this is a broker's port, not a controller's");
+        }
         if (request.endpointType() != BROKERS) {
             throw Errors.UNSUPPORTED_ENDPOINT_TYPE.exception("this is a broker's port: it knows of brokers only");
         }

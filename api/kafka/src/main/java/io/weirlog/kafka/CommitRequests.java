@@ -5,7 +5,6 @@ import io.weirlog.server.group.core.ClassicRequest;
 import io.weirlog.server.group.core.GroupId;
 import io.weirlog.server.group.core.GroupReply;
 import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.InstanceId;
 import io.weirlog.server.group.core.MemberId;
 import io.weirlog.server.request.TopicLookup;
 import java.util.ArrayList;
@@ -133,8 +132,7 @@ final class CommitRequests {
     static Optional<ClassicRequest.Ref> committer(MemberId member, int generation, @Nullable String instance) {
         return generation < 0 && member.value().isEmpty() && instance == null
                 ? Optional.empty()
-                : Optional.of(new ClassicRequest.Ref(
-                        member, generation, Optional.ofNullable(instance).map(InstanceId::new)));
+                : Optional.of(ClassicRequests.member(member, generation, instance));
     }
 
     private static CompletableFuture<GroupReply> commit(GroupCalls calls, GroupRequest.CommitOffsets asConsumer) {

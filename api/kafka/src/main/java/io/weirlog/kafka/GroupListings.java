@@ -8,6 +8,7 @@ import io.weirlog.server.group.core.GroupReply.GroupSummary;
 import io.weirlog.server.group.core.GroupRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupState;
@@ -70,7 +71,7 @@ final class GroupListings {
                 .setGroupId(group.group().value())
                 .setProtocolType(protocolType(group))
                 .setGroupState(state(group).toString())
-                .setGroupType(type(group).toString());
+                .setGroupType(type(group).toString().toLowerCase(Locale.ROOT));
     }
 
     /// Whether the group has members whose coordinator assigns.

@@ -52,7 +52,9 @@ final class KafkaBrokerConfigs {
             entry(TopicConfigs.SEGMENT_JITTER_MS, "log.roll.jitter.ms"),
             entry(TopicConfigs.SEGMENT_MS, "log.roll.ms"),
             entry("local.retention.bytes", "log.local.retention.bytes"),
-            entry("local.retention.ms", "log.local.retention.ms"));
+            entry("local.retention.ms", "log.local.retention.ms"),
+            entry("remote.copy.lag.bytes", "log.remote.copy.lag.bytes"),
+            entry("remote.copy.lag.ms", "log.remote.copy.lag.ms"));
 
     private final NodeConfig config;
     private final Map<String, ConfigResult.Setting> settings = new HashMap<>();

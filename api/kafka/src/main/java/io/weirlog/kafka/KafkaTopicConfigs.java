@@ -47,7 +47,11 @@ public final class KafkaTopicConfigs {
 
     /// Whether Kafka has a broker config for the default of this config.
     static boolean hasBrokerDefault(String name) {
-        return !isOwn(name) && !name.startsWith("remote.") && !name.endsWith(".throttled.replicas");
+        return !isOwn(name)
+                && !name.startsWith("remote.log.")
+                && !name.equals(TIERED)
+                && !name.startsWith("errors.")
+                && !name.endsWith(".throttled.replicas");
     }
 
     /// Whether a topic can have a value for this name.

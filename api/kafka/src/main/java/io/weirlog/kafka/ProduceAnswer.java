@@ -24,6 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class ProduceAnswer {
     /// From this version on, who is at the wrong broker is told of the right one (KIP-951).
     private static final int LEADERS_SINCE = 10;
+    /// In this version a batch outside a transaction lets the producer abort and continue. Later ones open it.
+    private static final int ABORTABLE_IN = 11;
 
     private final NamedPartitions partitions;
     private final ClusterView cluster;
@@ -111,7 +113,10 @@ final class ProduceAnswer {
                                     // A sequence may start anywhere at this port, so the batch may never have come.
                                     () -> failed(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
                 case BatchOutcome.Decided(AppendResult.NotAppended(var refusal)) -> {
-                    failed(KafkaErrors.of(refusal));
+                    failed(
+                            refusal instanceof AppendRefusal.TransactionNotOpen && version == ABORTABLE_IN
+                                    ? Errors.TRANSACTION_ABORTABLE
+                                    : KafkaErrors.of(refusal));
                     if (refusal instanceof AppendRefusal.Importing) {
                         response.setErrorMessage("the topic is closed to writers while records are copied into it");
                     }

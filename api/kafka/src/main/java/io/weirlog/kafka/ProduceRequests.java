@@ -75,7 +75,8 @@ final class ProduceRequests {
 
     CompletableFuture<Reply> produce(ProduceRequestData request, RequestContext context) {
         var acks = acks(request.acks());
-        var transactionalId = Optional.ofNullable(request.transactionalId());
+        // No transaction has the empty id, so it stands for none.
+        var transactionalId = Optional.ofNullable(request.transactionalId()).filter(id -> !id.isEmpty());
         if (transactionalId.isPresent() && acks != Acks.ALL) {
             throw Errors.INVALID_REQUIRED_ACKS.exception(
                     "a transaction needs acks=all: else it could be committed without these records");

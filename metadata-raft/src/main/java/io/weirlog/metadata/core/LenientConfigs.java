@@ -20,10 +20,18 @@ public final class LenientConfigs {
             key("compression.gzip.level", new Whole(-1, 9), "-1", LEVELS),
             key("compression.lz4.level", new Whole(1, 17), "9", LEVELS),
             key("compression.zstd.level", new Whole(-131_072, 22), "3", LEVELS),
+            key("errors.deadletterqueue.group.enable", new Flag(), "false", "there are no share groups."),
             key("follower.replication.throttled.replicas", new Replicas(), "", THROTTLES),
             key("leader.replication.throttled.replicas", new Replicas(), "", THROTTLES),
             key("local.retention.bytes", new Whole(-2, Long.MAX_VALUE), "-2", TIERS),
             key("local.retention.ms", new Whole(-2, Long.MAX_VALUE), "-2", TIERS),
+            key(
+                    "max.decompressed.message.bytes",
+                    new Whole(1, 2_147_483_639),
+                    "2147483639",
+                    "a batch may have 64 MiB before compression."),
+            key("remote.copy.lag.bytes", new Whole(-1, Long.MAX_VALUE), "-1", TIERS),
+            key("remote.copy.lag.ms", new Whole(-1, Long.MAX_VALUE), "0", TIERS),
             key("remote.log.copy.disable", new Flag(), "false", TIERS),
             key("remote.log.delete.on.disable", new Flag(), "false", TIERS),
             // A topic that counts on tiers would fill the disks, so only the default is legal.
