@@ -1,0 +1,198 @@
+package io.weirlog.kafka;
+
+import io.weirlog.kafka.KnownDifferences.Difference;
+import io.weirlog.kafka.SchemaRequest.Edge;
+import io.weirlog.kafka.Script.Step;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
+
+/// Runs scripts against Kafka and Weirlog, and collects the differences.
+///
+/// Each run has names of its own. It ends once an edge value may have changed either broker, so that one difference
+/// cannot cause others.
+final class Comparison {
+    private static final int DRAWS = 500;
+
+    private final RealKafka kafka;
+    private final IntSupplier weirlogPort;
+    private final List<Step> cleanUp;
+    private final AtomicLong runs = new AtomicLong();
+    private final AtomicLong requests = new AtomicLong();
+    private final Set<String> covered = ConcurrentHashMap.newKeySet();
+    private final Map<Difference, String> differences = new ConcurrentHashMap<>();
+
+    private record Variant(Edge edge, int version) {}
+
+    /// @param cleanUp ends each run that has a topic of its own
+    Comparison(RealKafka kafka, IntSupplier weirlogPort, List<Step> cleanUp) {
+        this.kafka = kafka;
+        this.weirlogPort = weirlogPort;
+        this.cleanUp = cleanUp;
+    }
+
+    /// The number of requests whose answers were compared.
+    long requests() {
+        return requests.get();
+    }
+
+    boolean covers(String api, int version) {
+        return covered.contains(api + " " + version);
+    }
+
+    /// Each with an example.
+    Map<Difference, String> differences() {
+        return differences;
+    }
+
+    /// Runs the script until each step was sent in each of its versions.
+    void inAllVersions(Script script) throws IOException {
+        var passes = script.steps().stream()
+                .mapToInt(step -> step.versions().size())
+                .max()
+                .orElse(0);
+        for (int pass = 0; pass < passes; pass++) {
+            var rank = pass;
+            try (var run = new Run(script)) {
+                run.ordinary(
+                        script.steps(),
+                        step -> step.versions().get(rank % step.versions().size()));
+            }
+        }
+    }
+
+    /// Sends the edge values of each varied step, in the state that the steps before it leave.
+    ///
+    /// @param share of the edge values of requests that write. Requests that read get all, in all versions.
+    void withEdges(Script script, Random random, double share) throws IOException {
+        for (int at = 0; at < script.steps().size(); at++) {
+            var step = script.steps().get(at);
+            var left = new ArrayDeque<>(variants(step, random, share));
+            while (!left.isEmpty()) {
+                try (var run = new Run(script)) {
+                    run.ordinary(script.steps().subList(0, at), any(random));
+                    var variant = left.remove();
+                    while (run.leavesNoTrace(step, variant, random) && !left.isEmpty()) {
+                        variant = left.remove();
+                    }
+                }
+            }
+        }
+    }
+
+    /// Sends the script's steps, and then a random sequence of its draws.
+    void atRandom(Script script, Random random) throws IOException {
+        try (var run = new Run(script)) {
+            run.ordinary(script.steps(), any(random));
+            for (int i = 0; i < DRAWS; i++) {
+                var step = script.draws().get(random.nextInt(script.draws().size()));
+                run.ordinary(List.of(step.drawn(random)), any(random));
+            }
+        }
+    }
+
+    static ToIntFunction<Step> any(Random random) {
+        return step -> step.versions().get(random.nextInt(step.versions().size()));
+    }
+
+    private static List<Variant> variants(Step step, Random random, double share) {
+        var versions = new LinkedHashMap<Edge, List<Integer>>();
+        for (int version : step.varied() ? step.versions() : List.<Integer>of()) {
+            for (var edge : SchemaRequest.edges(step.api(), version, step.values())) {
+                versions.computeIfAbsent(edge, _ -> new ArrayList<>()).add(version);
+            }
+        }
+        var variants = new ArrayList<Variant>();
+        versions.forEach((edge, all) -> {
+            if (step.reads()) {
+                all.forEach(version -> variants.add(new Variant(edge, version)));
+            } else if (random.nextDouble() < share) {
+                variants.add(new Variant(edge, all.get(random.nextInt(all.size()))));
+            }
+        });
+        Collections.shuffle(variants, random);
+        return variants;
+    }
+
+    /// One run of a script against both brokers.
+    final class Run implements AutoCloseable {
+        private final Script script;
+        private final Session ofKafka;
+        private final Session ofWeirlog;
+        private final boolean ownsTopic;
+
+        Run(Script script) {
+            this.script = script;
+            var own = "e" + runs.incrementAndGet();
+            var logsIn = script.name().endsWith("login");
+            ownsTopic = script.steps().stream().anyMatch(step -> step.api().name.equals("CreateTopics"))
+                    && !script.name().equals("set-up");
+            var topic = ownsTopic ? own + "-topic" : "shared";
+            ofKafka = new Session(own, topic, () -> kafka.port(logsIn), kafka::awaitMetadata);
+            ofWeirlog = new Session(own, topic, weirlogPort, () -> {});
+        }
+
+        void ordinary(List<Step> steps, ToIntFunction<Step> versions) throws IOException {
+            for (var step : steps) {
+                compare(step, versions.applyAsInt(step), Optional.empty(), step.api().name, step.text());
+            }
+        }
+
+        /// Returns whether both brokers are as they were.
+        private boolean leavesNoTrace(Step step, Variant variant, Random random) throws IOException {
+            var edge = variant.edge().toString();
+            var errors = compare(
+                    step, variant.version(), Optional.of(variant.edge()), step.api().name, step.text() + " " + edge);
+            if (step.reads()) {
+                return true;
+            }
+            if (errors.equals(List.of("NONE", "NONE"))) {
+                for (var probe : script.probes()) {
+                    var request = "after=" + step.api().name + " " + step.text() + " " + edge;
+                    compare(probe, any(random).applyAsInt(probe), Optional.empty(), probe.api().name, request);
+                }
+            }
+            return !step.api().name.startsWith("Sasl")
+                    && errors.stream().noneMatch(error -> error.matches("NONE|MEMBER_ID_REQUIRED"));
+        }
+
+        /// Returns the errors of both brokers.
+        private List<String> compare(Step step, int version, Optional<Edge> edge, String api, String request)
+                throws IOException {
+            var expected = ofKafka.ask(step, version, edge);
+            var actual = ofWeirlog.ask(step, version, edge);
+            requests.incrementAndGet();
+            covered.add(api + " " + version);
+            expected.differences(actual)
+                    .forEach((answer, example) -> differences.putIfAbsent(
+                            new Difference(api, ("script=" + script.name() + " " + request).strip(), answer),
+                            "version " + version + " " + example));
+            return List.of(expected.errors(), actual.errors());
+        }
+
+        void disconnect() throws IOException {
+            ofKafka.close();
+            ofWeirlog.close();
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (var step : ownsTopic ? cleanUp : List.<Step>of()) {
+                ofKafka.ask(step, step.versions().getFirst(), Optional.empty());
+                ofWeirlog.ask(step, step.versions().getFirst(), Optional.empty());
+            }
+            disconnect();
+        }
+    }
+}

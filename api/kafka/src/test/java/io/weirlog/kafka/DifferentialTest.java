@@ -1,0 +1,172 @@
+package io.weirlog.kafka;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.server.fixture.TestNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Sends the same requests to Apache Kafka and to Weirlog. Each difference between the answers must be in the table of
+/// `docs/kafka.md`. With `-Dweirlog.differential.requests=100000` it sends all edge values, and then random
+/// sequences until it has compared that many answers. `-Dweirlog.differential.seed` chooses the seed.
+@Tag("long")
+class DifferentialTest {
+    private static final long REQUESTS_MIN = Long.getLong("weirlog.differential.requests", 0);
+    private static final long SEED = Long.getLong("weirlog.differential.seed", 1);
+    private static final double SHARE = REQUESTS_MIN > 0 ? 1 : 0.2;
+    private static final int RANDOM_LANES = 6;
+
+    @Test
+    void answersAsKafkaDoes(@TempDir Path folder) throws Exception {
+        var setup = KafkaSetup.in(folder.resolve("weirlog"));
+        var node = new AtomicReference<TestNode>(setup.start());
+        var served = KafkaSide.of(node.get()).apis();
+        var scripts = Script.load(served);
+        try (var kafka = new RealKafka(folder.resolve("kafka"))) {
+            var comparison = new Comparison(
+                    kafka,
+                    () -> KafkaSide.of(node.get()).port(),
+                    named(scripts, "clean-up").steps());
+            try {
+                once(comparison, named(scripts, "set-up"));
+                runScripts(comparison, scripts);
+                runAtRandom(comparison, scripts);
+                try (var run = comparison.new Run(named(scripts, "before-restart"))) {
+                    var versions = Comparison.any(new Random(SEED));
+                    run.ordinary(named(scripts, "before-restart").steps(), versions);
+                    run.disconnect();
+                    kafka.restart();
+                    node.get().close();
+                    node.set(setup.start());
+                    run.ordinary(named(scripts, "after-restart").steps(), versions);
+                }
+                comparison.withEdges(named(scripts, "restarted"), new Random(SEED), SHARE);
+            } finally {
+                System.out.println(report(comparison, served));
+            }
+            assertEquals(List.of(), uncovered(comparison, served), "served, but in no script of " + Script.FILE);
+            var unexplained = unexplained(comparison);
+            assertTrue(
+                    unexplained.isEmpty(), () -> "Kafka/Weirlog differ, with the seed " + SEED + ":\n" + unexplained);
+        } finally {
+            node.get().close();
+        }
+    }
+
+    private static Script named(List<Script> scripts, String name) {
+        return scripts.stream()
+                .filter(script -> script.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void once(Comparison comparison, Script script) throws IOException {
+        try (var run = comparison.new Run(script)) {
+            run.ordinary(script.steps(), Comparison.any(new Random(SEED)));
+        }
+    }
+
+    private static void runScripts(Comparison comparison, List<Script> scripts) throws Exception {
+        var lanes = new ArrayList<Callable<Object>>();
+        scripts.stream()
+                .filter(script -> !script.lane().equals("-"))
+                .collect(groupingBy(Script::lane))
+                .forEach((lane, own) -> lanes.add(() -> {
+                    assertAll(own.stream().map(script -> () -> {
+                        if (lane.startsWith("once")) {
+                            once(comparison, script);
+                        } else {
+                            comparison.inAllVersions(script);
+                            comparison.withEdges(
+                                    script, new Random(31 * SEED + script.name().hashCode()), SHARE);
+                        }
+                    }));
+                    return lane;
+                }));
+        sideBySide(lanes);
+    }
+
+    /// Runs random sequences, each with a seed of its own, until enough requests were sent.
+    private static void runAtRandom(Comparison comparison, List<Script> scripts) throws InterruptedException {
+        var drawing =
+                scripts.stream().filter(script -> !script.draws().isEmpty()).toList();
+        var sequences = new AtomicInteger();
+        Callable<Object> lane = () -> {
+            do {
+                var number = sequences.getAndIncrement();
+                comparison.atRandom(drawing.get(number % drawing.size()), new Random((SEED << 32) + number));
+            } while (comparison.requests() < REQUESTS_MIN);
+            return sequences;
+        };
+        sideBySide(Collections.nCopies(RANDOM_LANES, lane));
+    }
+
+    private static void sideBySide(List<Callable<Object>> lanes) throws InterruptedException {
+        try (var threads = Executors.newCachedThreadPool()) {
+            assertAll(threads.invokeAll(lanes).stream().map(lane -> lane::get));
+        }
+    }
+
+    private static List<String> uncovered(Comparison comparison, ServedApis served) {
+        var missing = new ArrayList<String>();
+        for (var row : served.rows()) {
+            for (int version = row.from(); version <= row.to(); version++) {
+                if (!comparison.covers(row.key().name, version)) {
+                    missing.add(row.key().name + " " + version);
+                }
+            }
+        }
+        return missing;
+    }
+
+    private static String unexplained(Comparison comparison) throws IOException {
+        var rows = KnownDifferences.load();
+        return comparison.differences().entrySet().stream()
+                .filter(found -> rows.stream().noneMatch(row -> row.explains(found.getKey())))
+                .map(found -> String.join(
+                        " | ",
+                        found.getKey().api(),
+                        found.getKey().request(),
+                        found.getKey().answer(),
+                        found.getValue()))
+                .sorted()
+                .collect(joining("\n"));
+    }
+
+    private static String report(Comparison comparison, ServedApis served) throws IOException {
+        var versions = served.rows().stream()
+                .mapToInt(row -> row.to() - row.from() + 1)
+                .sum();
+        var report = new StringBuilder("%d requests to each broker; %d APIs, %d of their %d versions; %d differences\n"
+                .formatted(
+                        comparison.requests(),
+                        served.rows().size(),
+                        versions - uncovered(comparison, served).size(),
+                        versions,
+                        comparison.differences().size()));
+        for (var row : KnownDifferences.load()) {
+            var count = comparison.differences().keySet().stream()
+                    .filter(row::explains)
+                    .count();
+            report.append("%5d %s %s %s\n".formatted(count, row.apis(), row.requests(), row.answers()));
+        }
+        return report.append("Not in the table:\n")
+                .append(unexplained(comparison))
+                .toString();
+    }
+}

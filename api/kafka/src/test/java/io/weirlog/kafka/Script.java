@@ -1,0 +1,116 @@
+package io.weirlog.kafka;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// A sequence of ordinary requests of [DifferentialTest]. The head of [#FILE] explains the notation.
+///
+/// @param lane scripts of one lane may share state, and run one after another
+/// @param probes the requests that show what an accepted edge value has changed
+/// @param draws the requests of which a random sequence follows the steps
+record Script(String name, String lane, List<Step> steps, List<Step> probes, List<Step> draws) {
+    static final Path FILE = Path.of("src/test/resources/differential.txt");
+
+    private static final Pattern REQUEST = Pattern.compile("(\\w+)(?:@(\\d+)-(\\d+))?(\\*)?");
+    private static final Pattern RANGE = Pattern.compile("(\\w+)=(-?\\d+)\\.\\.(\\d+)");
+    private static final Pattern READING =
+            Pattern.compile("Describe.*|List.*|.*Describe|.*Fetch|Metadata|FindCoordinator|ApiVersions|OffsetFor.*");
+
+    /// @param values of the fields, by name or by `parent.name`
+    /// @param text the step as written, without versions
+    /// @param varied whether the step is also sent with each edge value
+    /// @param until what the answer must contain; the request is repeated until it does
+    record Step(
+            ApiKeys api,
+            List<Integer> versions,
+            Map<String, String> values,
+            String text,
+            boolean varied,
+            String until) {
+        /// Replaces each range by a number from it.
+        Step drawn(Random random) {
+            var drawn = new HashMap<>(values);
+            RANGE.matcher(text)
+                    .results()
+                    .forEach(range -> drawn.put(
+                            range.group(1),
+                            Long.toString(random.nextLong(
+                                    Long.parseLong(range.group(2)), Long.parseLong(range.group(3)) + 1))));
+            return new Step(api, versions, drawn, text, varied, until);
+        }
+
+        boolean reads() {
+            return READING.matcher(api.name).matches();
+        }
+    }
+
+    static List<Script> load(ServedApis served) throws IOException {
+        var scripts = new LinkedHashMap<String, Script>();
+        var defaults = new HashMap<String, String>();
+        var current = new Script("", "", new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (var line : Files.readAllLines(FILE)) {
+            var words = List.of(line.strip().split(" +", -1));
+            var rest = words.subList(1, words.size());
+            switch (words.getFirst()) {
+                case "", "#" -> {}
+                case "default" -> defaults.putAll(values(rest));
+                case "script" -> {
+                    current = new Script(
+                            rest.getFirst(), rest.getLast(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+                    scripts.put(current.name(), current);
+                }
+                case "use" -> current.include(Objects.requireNonNull(scripts.get(rest.getFirst()), line));
+                case "probe" -> current.probes().add(step(rest, defaults, served));
+                case "draw" -> current.draws().add(step(rest, defaults, served));
+                default -> current.steps().add(step(words, defaults, served));
+            }
+        }
+        return List.copyOf(scripts.values());
+    }
+
+    private void include(Script other) {
+        for (var step : other.steps()) {
+            steps.add(new Step(step.api(), step.versions(), step.values(), step.text(), false, step.until()));
+        }
+    }
+
+    private static Step step(List<String> words, Map<String, String> defaults, ServedApis served) {
+        var head = REQUEST.matcher(words.getFirst());
+        if (!head.matches()) {
+            throw new IllegalArgumentException("no request: " + words);
+        }
+        var api = Arrays.stream(ApiKeys.values())
+                .filter(key -> key.name.equals(head.group(1)))
+                .findFirst()
+                .orElseThrow();
+        var row = served.find(api.id).orElseThrow();
+        var versions = head.group(2) == null
+                ? IntStream.rangeClosed(row.from(), row.to())
+                : IntStream.rangeClosed(Integer.parseInt(head.group(2)), Integer.parseInt(head.group(3)));
+        var own = words.subList(1, words.size());
+        var values = new HashMap<>(defaults);
+        values.putAll(values(own));
+        var until = values.getOrDefault("until", "").replace(':', '=');
+        return new Step(api, versions.boxed().toList(), values, String.join(" ", own), head.group(4) != null, until);
+    }
+
+    private static Map<String, String> values(List<String> words) {
+        var values = new HashMap<String, String>();
+        for (var word : words) {
+            values.put(word.substring(0, word.indexOf('=')), word.substring(word.indexOf('=') + 1));
+        }
+        return values;
+    }
+}
