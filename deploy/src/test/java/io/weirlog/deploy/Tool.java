@@ -21,6 +21,10 @@ public enum Tool {
             "Kafka Streams, Kafka Connect and older Java clients (./check, which lays them out in"
                     + " deploy/programs/target)",
             "ls deploy/programs/target/lib/connect-runtime-*.jar deploy/programs/target/older/kafka-clients-3.*.jar"),
+    KAFKA_PYTHON("kafka-python (python3-kafka)", "/usr/bin/python3 -c 'import kafka'"),
+    FLINK("Flink (deploy/programs/fetch)", "test -d deploy/programs/target/flink"),
+    SPRING_KAFKA("Spring Kafka (deploy/programs/fetch)", "test -d deploy/programs/target/spring"),
+    MIRROR_MAKER("MirrorMaker and Kafka's broker (deploy/programs/fetch)", "test -d deploy/programs/target/mirror"),
     BROWSER(
             "Chromium and Playwright (chromium, and npm ci in deploy/console)",
             "command -v node chromium && test -e deploy/console/node_modules/playwright-core"),

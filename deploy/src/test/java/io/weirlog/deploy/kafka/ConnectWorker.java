@@ -30,7 +30,7 @@ final class ConnectWorker {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
 
     /// Errors, and how far the worker has come.
-    private static final String LOGGING = """
+    static final String LOGGING = """
         appender.out.type=Console
         appender.out.name=out
         appender.out.layout.type=PatternLayout
@@ -74,9 +74,9 @@ final class ConnectWorker {
     /// Returns once the worker has read its topics and joined its group.
     Run start() throws InterruptedException {
         var worker = Programs.java(classPath, "org.apache.kafka.connect.cli.ConnectDistributed", properties.toString());
+        // Its port opens long before that, and requests would only slow the start down.
+        Programs.started(worker, "Kafka Connect started");
         try {
-            // Its port opens long before that, and requests would only slow the start down.
-            worker.line(line -> line.endsWith("Kafka Connect started"));
             awaitSuccess(worker, request("/health").GET());
         } catch (InterruptedException | AssertionError e) {
             worker.close();

@@ -34,9 +34,9 @@ final class Effects {
         Arrays.stream(last).forEach(row -> Arrays.fill(row, -1));
     }
 
-    /// For a program that has one input, and chooses the partitions itself.
-    static Effects inAnyPartition(int partitions) {
-        return new Effects(partitions, 1, (_, _) -> true);
+    /// For a program that chooses the partitions itself.
+    static Effects inAnyPartition(int partitions, int inputPartitions) {
+        return new Effects(partitions, inputPartitions, (_, _) -> true);
     }
 
     void add(int partition, long offset, long number) {
@@ -62,6 +62,10 @@ final class Effects {
     /// All numbers below this one are there.
     long complete() {
         return seen.nextClearBit(0);
+    }
+
+    long distinct() {
+        return seen.cardinality();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.weirlog.deploy.kafka;
 
 import static io.weirlog.testing.Await.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
@@ -116,18 +115,9 @@ final class KafkaNodes implements AutoCloseable {
     ///
     /// @param output that of the writing program, for a failure
     void assertEachOnce(String topic, int partitions, long count, Supplier<String> output) {
-        var effects = Effects.inAnyPartition(partitions);
-        try (var reader = new CommittedReader(
-                bootstrap(),
-                topic,
-                partitions,
-                record -> effects.add(record.partition(), record.offset(), Long.parseLong(record.value())))) {
-            reader.readUntil(
-                    () -> topic + " has only " + effects + " of " + count + " numbers\n" + output.get(),
-                    () -> effects.complete() >= count);
-            reader.readToEnds();
+        try (var numbers = new CommittedNumbers(bootstrap(), topic, partitions, 1)) {
+            numbers.assertEachOnce(count, output);
         }
-        assertEquals(List.of(), effects.anomalies(count), () -> topic + "\n" + output.get());
     }
 
     /// What to look at where a group that works in transactions does not go on.

@@ -1,6 +1,5 @@
 package io.weirlog.deploy.kafka;
 
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Needs;
@@ -29,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ProgramFaultsTest {
     private static final String WORKERS = "workers";
     private static final String KAFKA_JS = "kafkajs";
-    /// So many lines reach each program while a leader cannot acknowledge them.
-    private static final int LINES_IN_DOUBT = 10;
 
     @TempDir
     private Path folder;
@@ -67,8 +64,8 @@ class ProgramFaultsTest {
                 nodes,
                 folder,
                 "kcat",
-                redirected -> command(redirected, kcat + writing),
-                redirected -> command(redirected, kcat + reading));
+                redirected -> Programs.command(redirected, kcat + writing),
+                redirected -> Programs.command(redirected, kcat + reading));
     }
 
     private RoundTrip kafkaJs(KafkaNodes nodes) throws InterruptedException {
@@ -77,14 +74,8 @@ class ProgramFaultsTest {
                 nodes,
                 folder,
                 KAFKA_JS,
-                redirected -> command(redirected, program + " write " + RoundTrip.PARTITIONS),
-                redirected -> command(redirected, program + " read"));
-    }
-
-    private static Run command(List<String> redirected, String words) {
-        var command = new ArrayList<>(redirected);
-        command.addAll(List.of(words.split(" ")));
-        return Run.of(new ProcessBuilder(command).directory(Programs.HOME.toFile()));
+                redirected -> Programs.command(redirected, program + " write " + RoundTrip.PARTITIONS),
+                redirected -> Programs.command(redirected, program + " read"));
     }
 
     private RoundTrip console(KafkaNodes nodes) throws InterruptedException {
@@ -169,14 +160,7 @@ class ProgramFaultsTest {
         for (var trip : trips) {
             committed.put(trip, trip.committed());
         }
-        // While one follower stands still, the victim copies records to the other one and cannot acknowledge them.
-        // So the producers send records again that the next leader has already.
-        var follower = nodes.processes.run(victim % KafkaNodes.COUNT + 1);
-        follower.pause();
-        var written = trips.getFirst().written();
-        await(() -> trips.getFirst().written() >= written + LINES_IN_DOUBT);
-        nodes.processes.run(victim).kill();
-        follower.resume();
+        new NodeKills(nodes, trips.getFirst()::written).kill(victim);
         for (var before : committed.entrySet()) {
             var trip = before.getKey();
             assertTrue(trip.committed() >= before.getValue(), "commits of " + trip.group + " are lost");

@@ -15,13 +15,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Java programs in processes of their own, with the libraries that they were written for.
+/// Programs in processes of their own, with the libraries that they were written for.
 final class Programs {
     static final Path HOME = Repository.ROOT.resolve("deploy/programs");
     /// Kafka Streams and Kafka Connect with all that they need.
     static final String CURRENT = HOME.resolve("target/lib") + "/*";
     /// The classes behind `kafka-console-producer` and `kafka-console-consumer`.
     static final String CONSOLE = CURRENT + File.pathSeparator + HOME.resolve("target/console") + "/*";
+    /// `deploy/programs/fetch` lays out this one and the next two.
+    static final String FLINK = HOME.resolve("target/flink") + "/*";
+    /// Spring Boot with Spring Kafka.
+    static final String SPRING = HOME.resolve("target/spring") + "/*";
+    /// MirrorMaker and Kafka's broker.
+    static final String MIRROR = HOME.resolve("target/mirror") + "/*";
     /// All that Weirlog ships, with its own Java client.
     static final String WEIRLOG = Repository.ROOT.resolve("deploy/target/weirlog/lib") + "/*";
 
@@ -76,6 +82,26 @@ final class Programs {
                 main.endsWith(".java") ? HOME.resolve("src").resolve(main).toString() : main));
         command.addAll(List.of(arguments));
         return Run.of(new ProcessBuilder(command));
+    }
+
+    /// Waits for a line that contains the text. Input that arrives before would only slow the program's start down.
+    static Run started(Run program, String text) throws InterruptedException {
+        try {
+            program.line(line -> line.contains(text));
+        } catch (InterruptedException | AssertionError e) {
+            program.close();
+            throw e;
+        }
+        return program;
+    }
+
+    /// Runs any other program, in `deploy/programs`.
+    ///
+    /// @param prefix what runs the command, for example with its input redirected
+    static Run command(List<String> prefix, String words) {
+        var command = new ArrayList<>(prefix);
+        command.addAll(List.of(words.split(" ")));
+        return Run.of(new ProcessBuilder(command).directory(HOME.toFile()));
     }
 
     /// Waits for something that the program is to bring about, and fails at once if it ends.

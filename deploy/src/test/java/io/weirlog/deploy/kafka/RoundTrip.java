@@ -103,15 +103,34 @@ final class RoundTrip implements AutoCloseable {
     ///
     /// @return what happened, in words
     String finish() throws Exception {
+        var count = endInput();
+        nodes.assertEachOnce(topic, PARTITIONS, count, this::said);
+        return topic + ": " + count + " records, each stored once; " + awaitAllRead(count) + " read again";
+    }
+
+    /// The same for a writer that is not idempotent: a line may be stored more than once.
+    String finishAtLeastOnce() throws Exception {
+        var count = endInput();
+        try (var numbers = new CommittedNumbers(nodes.bootstrap(), topic, PARTITIONS, 1)) {
+            numbers.assertEachAtLeastOnce(count, this::said);
+        }
+        return topic + ": " + count + " records, each stored; " + awaitAllRead(count) + " stored or read again";
+    }
+
+    private long endInput() throws Exception {
         var count = lines.finish();
         for (var writer : writers) {
             writer.success();
         }
-        nodes.assertEachOnce(topic, PARTITIONS, count, this::said);
+        return count;
+    }
+
+    /// Returns how many lines the group has read more than once.
+    private long awaitAllRead(long count) throws IOException {
         await(() -> "read all " + count + " numbers: " + said(), () -> hasRead(count));
         var read = read();
         assertEquals(count, read.stream().distinct().count(), "the group has read only what was written");
-        return topic + ": " + count + " records, each stored once; " + (read.size() - count) + " read again";
+        return read.size() - count;
     }
 
     private boolean hasRead(long count) throws IOException {

@@ -17,29 +17,41 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// Kafka's idempotent producer, which writes records 0, 1, 2 … to all partitions in turn, for others to process.
 final class SteadyProducer implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(4);
+    private static final Duration LONG_PAUSE = Duration.ofMillis(40);
 
     private final String bootstrap;
     private final String topic;
     private final int partitions;
     private final LongFunction<String> values;
+    private final Duration pause;
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final Thread thread = Thread.ofPlatform().name("inputs").daemon().unstarted(this::write);
     private volatile boolean stopping;
     /// Only the thread changes it.
     private volatile long sent;
 
-    private SteadyProducer(String bootstrap, String topic, int partitions, LongFunction<String> values) {
+    private SteadyProducer(
+            String bootstrap, String topic, int partitions, LongFunction<String> values, Duration pause) {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.partitions = partitions;
         this.values = values;
+        this.pause = pause;
     }
 
     /// @param values the value of each record by its number
     static SteadyProducer start(String bootstrap, String topic, int partitions, LongFunction<String> values) {
-        var producer = new SteadyProducer(bootstrap, topic, partitions, values);
-        producer.thread.start();
-        return producer;
+        return new SteadyProducer(bootstrap, topic, partitions, values, PAUSE).started();
+    }
+
+    /// Writes the numbers themselves, and slowly enough to leave processor time to a large program.
+    static SteadyProducer ofNumbers(String bootstrap, String topic, int partitions) {
+        return new SteadyProducer(bootstrap, topic, partitions, Long::toString, LONG_PAUSE).started();
+    }
+
+    private SteadyProducer started() {
+        thread.start();
+        return this;
     }
 
     private void write() {
@@ -54,7 +66,7 @@ final class SteadyProducer implements AutoCloseable {
                                 failures.add(failure.toString());
                             }
                         });
-                LockSupport.parkNanos(PAUSE.toNanos());
+                LockSupport.parkNanos(pause.toNanos());
             }
         } catch (RuntimeException e) {
             failures.add(e.toString());
