@@ -140,6 +140,15 @@ groups:
           explain: 'weirlog explain broker {{ $labels.node }}'
           runbook: docs/metrics.md#weirlogpartitionsfailed
 
+      - alert: WeirlogDamageUnrepairable
+        expr: weirlog_partitions_unrepairable > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} replicas on node {{ $labels.node }} have damage that no other replica repairs'
+          explain: 'weirlog explain cluster'
+          runbook: docs/metrics.md#weirlogdamageunrepairable
+
       - alert: WeirlogDiskFull
         expr: weirlog_data_directory_full > 0
         labels: {severity: critical}

@@ -392,6 +392,25 @@ zabbix_export:
               priority: HIGH
               description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogpartitionsfailed'
               tags: [{tag: alert, value: WeirlogPartitionsFailed}]
+        - uuid: f88a4afc096c40069bd0540715c106d4
+          name: 'Replicas with damage that no other replica repairs'
+          key: weirlog.partitions.unrepairable
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_partitions_unrepairable', value, '']
+              error_handler: DISCARD_VALUE
+          tags: [{tag: component, value: partitions}]
+          triggers:
+            - uuid: ffcbdf6d01084ff9a59ac55d38dd45fe
+              name: 'Weirlog: replicas on this node have damage that no other replica repairs'
+              expression: 'min(/Weirlog by HTTP/weirlog.partitions.unrepairable,5m)>0'
+              priority: HIGH
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/metrics.md#weirlogdamageunrepairable'
+              tags: [{tag: alert, value: WeirlogDamageUnrepairable}]
         - uuid: 6c1f0d7be5a24c38b1f4927d30a85e6c
           name: 'Directories whose disk hangs or is too slow'
           key: weirlog.disks.late

@@ -273,6 +273,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogPartitionsFailed",alertstate="firing"})'
         eval_time: 3m
         exp_samples: [{labels: '{}', value: 1}]
+  # No replica has a good copy of a damaged batch.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_partitions_unrepairable{instance="i1",node="1"}', values: '0 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogDamageUnrepairable",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogDamageUnrepairable",alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{labels: '{}', value: 1}]
   # A disk has only its reserve left.
   - interval: 1m
     input_series:

@@ -130,7 +130,7 @@ class NodeAlertsTest implements Watched {
         }
     }
 
-    @Fires("WeirlogCompactionFails")
+    @Fires({"WeirlogCompactionFails", "WeirlogDamageUnrepairable"})
     void aSegmentThatIsToBeCompactedIsDamaged() throws Exception {
         var topic = NewTopic.named("compacted")
                 .withConfig("cleanup.policy", "compact")
