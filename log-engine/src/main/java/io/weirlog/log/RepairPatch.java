@@ -108,6 +108,16 @@ final class RepairPatch implements AutoCloseable {
         next = Math.min(end.value(), wanted().orElseThrow().range().to().value());
     }
 
+    /// Whether an answer's log has dropped the same deletes as the one that widened the scope, if any did.
+    boolean suits(RepairAnswer.Batches answer) {
+        return scope == RepairScope.HOLES || answer.droppedDeletesEnd().value() == otherDeletesEnd;
+    }
+
+    /// About the size of the new segment: that of the damaged one, and what was fetched.
+    long rewrittenBytes() {
+        return view.endPosition(view.segmentIndexOf(holes.getFirst().from().value())) + sizeBytes;
+    }
+
     /// Takes the answer to [#wanted]; false if it does not fit, and then nothing has changed.
     boolean accept(RepairAnswer.Batches answer) throws IOException {
         var request = wanted().orElseThrow();
@@ -115,10 +125,10 @@ final class RepairPatch implements AutoCloseable {
         if (!end.isAfter(request.range().from()) || end.isAfter(request.range().to())) {
             return false;
         }
-        var otherEnd = answer.droppedDeletesEnd().value();
-        if (scope != RepairScope.HOLES && otherEnd != otherDeletesEnd) {
+        if (!suits(answer)) {
             return false;
         }
+        var otherEnd = answer.droppedDeletesEnd().value();
         var needed = RepairScope.of(holes.getFirst().from().value(), ownDeletesEnd, otherEnd);
         if (hasGaps && scope != needed) {
             widen(needed, otherEnd);

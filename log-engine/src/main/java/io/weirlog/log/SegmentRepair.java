@@ -48,6 +48,16 @@ public final class SegmentRepair implements AutoCloseable {
         return patch.accept(answer);
     }
 
+    /// False if the answer cannot be joined with earlier ones, because its log has dropped other deletes.
+    public boolean suits(RepairAnswer.Batches answer) {
+        return patch.suits(answer);
+    }
+
+    /// About the room that the new segment takes beside the old one.
+    public long rewrittenBytes() {
+        return patch.rewrittenBytes();
+    }
+
     /// Gives up the wanted offsets before `end`: their records are lost.
     public void skip(Offset end) {
         patch.skip(end);

@@ -23,6 +23,11 @@ public interface DiskRoom {
     /// @param directory the partition's
     boolean mayFollow(Path directory);
 
+    /// Whether [#mayFollow] would still hold after so many more bytes are written.
+    default boolean mayWrite(Path directory, long bytes) {
+        return mayFollow(directory);
+    }
+
     /// Whether one that found no room may go on. It takes more than [#mayFollow], or it would have to stop again soon.
     boolean mayResume(Path directory);
 }

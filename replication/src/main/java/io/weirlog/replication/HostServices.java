@@ -19,6 +19,7 @@ record HostServices(
         Duration lagMax,
         StorageFailures failures,
         DiskRoom room,
+        RepairQueue repairs,
         KnownWatermarks watermarks,
         ReplicationStats stats) {
     /// The clock's monotonic time.

@@ -145,6 +145,7 @@ public final class Partitions implements AutoCloseable {
                 config.replicaLagMax(),
                 failures,
                 config.room(),
+                new RepairQueue(),
                 watermarks,
                 stats);
         this.followers = new FollowerStreams(

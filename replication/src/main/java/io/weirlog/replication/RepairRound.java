@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// One attempt to repair a log: it verifies the suspect segments, and replaces each damaged one whose lost batches
 /// the other replicas supply (L3).
@@ -55,6 +56,7 @@ final class RepairRound {
     private Optional<OffsetRange> blocked = Optional.empty();
     private int repaired;
     private long verifiedBytes;
+    private long fetchedBytes;
     private Optional<Refusal> leaderRefusal = Optional.empty();
     private @Nullable RepairAnswer leaderAnswer;
 
@@ -85,6 +87,7 @@ final class RepairRound {
     record Result(
             int repaired,
             long verifiedBytes,
+            long fetchedBytes,
             List<OffsetRange> lost,
             List<BrokerId> unanswered,
             Optional<Refusal> leaderRefusal,
@@ -149,7 +152,7 @@ final class RepairRound {
         var wanted = segment().wanted();
         var source = sources.next();
         if (wanted.isEmpty()) {
-            onDisk(lacksBatches ? this::endSegment : this::rewrite);
+            onDisk(lacksBatches ? this::endSegment : this::beginRewrite);
         } else if (source.isEmpty()) {
             giveUp(sources.giveUp(wanted.get().range()));
             onDisk(this::fetch);
@@ -164,11 +167,13 @@ final class RepairRound {
         var answer = received;
         var contradicts = received instanceof RepairAnswer.Absent;
         if (received instanceof RepairAnswer.Batches batches) {
-            requireRoom();
+            requireRoom(batches.bytes().remaining());
             services.stats().fetchedForRepair(batches.bytes().remaining());
+            fetchedBytes += batches.bytes().remaining();
             if (!segment().accept(batches)) {
                 answer = new RepairAnswer.Declined();
-                contradicts = true;
+                // A supplier's compaction contradicts nothing. The next round begins with another supplier.
+                contradicts = segment().suits(batches) || terms.attempt() >= REWRITES_MAX;
             }
         }
         isContradicted |= contradicts && assignment.isComplete(source);
@@ -199,8 +204,14 @@ final class RepairRound {
         lost.add(joins ? lost.removeLast().span(range) : range);
     }
 
+    /// A copy that cannot fit would take all followers of the disk out of sync, in every round.
+    private void beginRewrite() throws IOException {
+        requireRoom(segment().rewrittenBytes());
+        rewrite();
+    }
+
     private void rewrite() throws IOException {
-        requireRoom();
+        requireRoom(0);
         try {
             segment().rewrite(STEP_BYTES);
         } catch (DamagedLogException e) {
@@ -221,8 +232,8 @@ final class RepairRound {
         }
     }
 
-    private void requireRoom() throws IOException {
-        if (!services.room().mayFollow(log.directory())) {
+    private void requireRoom(long bytes) throws IOException {
+        if (!services.room().mayWrite(log.directory(), bytes)) {
             throw new IOException("the disk has too little room for a second copy of the segment");
         }
     }
@@ -249,6 +260,7 @@ final class RepairRound {
                 .accept(new Result(
                         repaired,
                         verifiedBytes,
+                        fetchedBytes,
                         List.copyOf(lost),
                         sources.unanswered(),
                         leaderRefusal,
@@ -276,7 +288,9 @@ final class RepairRound {
         } catch (LogClosedException e) {
             abort();
         } catch (IOException e) {
-            LOG.warn("{}: its repair is tried again later: {}", host.name(), e.getMessage());
+            // The cause may last for months: attempts 0, 1, 2, 4 and so on are logged.
+            LOG.atLevel(Integer.bitCount(terms.attempt()) <= 1 ? Level.WARN : Level.DEBUG)
+                    .log("{}: its repair is tried again later: {}", host.name(), e.getMessage());
             abort();
         } catch (RuntimeException | InternalError e) {
             LOG.error("{}: its repair failed, and is tried again later", host.name(), e);

@@ -7,6 +7,7 @@ import io.weirlog.log.LogRepair;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
+import io.weirlog.replication.core.RepairPace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,11 +38,6 @@ final class Repairs {
 
     private static final int ANSWER_BYTES = 1 << 20;
     private static final int SUSPECTS_MAX = 64;
-    private static final long PAUSE_MILLIS_MIN = 250;
-    private static final long PAUSE_MILLIS_MAX = 15_000;
-    /// Verifications that lead to no repair read about 32 MiB a second at most, on average.
-    private static final int VERIFIED_BYTES_PER_MILLI = 32 << 10;
-
     private static final long FRUITLESS_MILLIS = 60_000;
 
     private final KeeperHost host;
@@ -49,6 +45,7 @@ final class Repairs {
     private final PublishedView published;
     private final Outages outages;
     private final RepairRound.Owner owner;
+    private final RepairPace pace = new RepairPace();
     /// Guarded by itself, because any thread reports.
     private final List<OffsetRange> suspects = new ArrayList<>();
 
@@ -59,9 +56,6 @@ final class Repairs {
     private List<OffsetRange> consent = List.of();
     private boolean isRunning;
     private boolean isWanted;
-    private int attempt;
-    private long pauseMillis = PAUSE_MILLIS_MIN;
-    private long pausesUntilMillis = Long.MIN_VALUE;
     private long fruitlessMillis = Long.MIN_VALUE / 2;
 
     /// A log that damage keeps from being opened or written.
@@ -130,7 +124,7 @@ final class Repairs {
                 consent = Stream.concat(consent.stream(), given.stream())
                         .distinct()
                         .toList();
-                pausesUntilMillis = Long.MIN_VALUE;
+                pace.hurry();
                 want();
             });
         }
@@ -182,20 +176,33 @@ final class Repairs {
 
     void tick() {
         var current = log;
-        if (!isWanted || isRunning || current == null || services.nowMillis() < pausesUntilMillis) {
+        if (!isWanted || isRunning || current == null || !pace.mayBegin(services.nowMillis())) {
+            return;
+        }
+        isRunning = true;
+        if (services.repairs().enter(current.directory(), () -> host.later(() -> begin(current)))) {
+            begin(current);
+        }
+    }
+
+    private void begin(LogRepair current) {
+        if (!current.equals(log)) {
+            // The log was closed or reopened while the round waited.
+            isRunning = false;
+            services.repairs().leave(current.directory());
             return;
         }
         isWanted = false;
-        isRunning = true;
-        // A mark may come from a read error that has passed.
-        current.damaged().forEach(mark -> current.segmentsOf(mark).ifPresent(this::suspect));
+        if (pace.verifiesMarks(services.nowMillis())) {
+            current.damaged().forEach(mark -> current.segmentsOf(mark).ifPresent(this::suspect));
+        }
         List<OffsetRange> taken;
         synchronized (suspects) {
             taken = List.copyOf(suspects);
             suspects.clear();
         }
         var terms = new RepairRound.Terms(
-                attempt,
+                pace.attempt(),
                 taken,
                 consent,
                 published.highWatermark(),
@@ -207,16 +214,14 @@ final class Repairs {
 
     private void ended(LogRepair repaired, RepairRound.Result result) {
         isRunning = false;
+        services.repairs().leave(repaired.directory());
         result.unverified().forEach(this::suspect);
         var marks = marks();
         var isSound = marks.isEmpty() && result.unverified().isEmpty();
         isWanted |= !isSound;
-        attempt = isSound ? 0 : attempt + 1;
-        pauseMillis = isSound ? PAUSE_MILLIS_MIN : Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
-        pausesUntilMillis = services.nowMillis()
-                + (result.repaired() > 0
-                        ? 0
-                        : Math.max(pauseMillis, result.verifiedBytes() / VERIFIED_BYTES_PER_MILLI));
+        pace.ended(
+                new RepairPace.Round(isSound, result.repaired() > 0, result.verifiedBytes(), result.fetchedBytes()),
+                services.nowMillis());
         if (!repaired.equals(log)) {
             return;
         }

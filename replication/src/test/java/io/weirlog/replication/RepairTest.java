@@ -20,12 +20,14 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,8 +44,12 @@ class RepairTest extends ThreeBrokers {
     private int batchBytes;
 
     private void write() throws Exception {
+        write(CONFIG);
+    }
+
+    private void write(LogConfig config) throws Exception {
         lagMax = Duration.ofSeconds(30);
-        start(CONFIG, 1);
+        start(config, 1);
         for (var i = 0; i < END / 2; i++) {
             appended(ONE);
         }
@@ -209,6 +215,25 @@ class RepairTest extends ThreeBrokers {
         transport(ONE).repairs = upgraded;
         awaitRepaired(ONE, 1);
         assertArrayEquals(old, segment(ONE));
+    }
+
+    /// The first answer widens the repair, and the next ones of both followers no longer suit it.
+    @Test
+    @Tag("long")
+    void aLeaderStaysInServiceWhenItsSuppliersDropDeletesMeanwhile() throws Exception {
+        write(LogConfig.builder().segmentBytes(900).compacted(true).build());
+        var answers = new AtomicInteger();
+        var sound = transport(ONE).repairs;
+        transport(ONE).repairs = (replica, request) -> answers.incrementAndGet() <= 3
+                ? new RepairAnswer.Batches(
+                        ByteBuffer.allocate(0), request.range().to(), new Offset(END + answers.get()))
+                : sound.apply(replica, request);
+        flip(ONE, ACTIVE, 1, batchBytes - 5);
+
+        report(ONE, ACTIVE);
+
+        awaitRepaired(ONE, 1);
+        assertEquals(0, controller().current().metadata().partitionEpoch());
     }
 
     /// `-Dweirlog.repair.mebibytes=2048` scales it.

@@ -127,7 +127,7 @@ public final class DiskReserve implements DiskRoom, AutoCloseable {
             long freeBytes = directory.usableBytes - reserveBytes;
             directory.forecast.measured(nowMillis, freeBytes);
             directory.hoursToFull = directory.forecast.hours();
-            directory.nearlyExhausted = freeBytes <= -(reserveBytes + 1) / 2;
+            directory.nearlyExhausted = isNearlyExhausted(directory.usableBytes);
             directory.roomy = freeBytes > Math.max(0, RESUME_BYTES_MIN - reserveBytes);
             boolean full = freeBytes <= 0;
             if (full != directory.full) {
@@ -194,6 +194,16 @@ public final class DiskReserve implements DiskRoom, AutoCloseable {
     public boolean mayFollow(Path path) {
         return !anyIsFull
                 || directories.stream().noneMatch(directory -> directory.nearlyExhausted && directory.holds(path));
+    }
+
+    @Override
+    public boolean mayWrite(Path path, long bytes) {
+        return directories.stream()
+                .noneMatch(directory -> directory.holds(path) && isNearlyExhausted(directory.usableBytes - bytes));
+    }
+
+    private boolean isNearlyExhausted(long usable) {
+        return usable - reserveBytes <= -(reserveBytes + 1) / 2;
     }
 
     @Override

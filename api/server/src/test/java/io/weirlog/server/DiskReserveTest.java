@@ -66,6 +66,8 @@ class DiskReserveTest {
         var lines = FILLING.resolve("lines-0");
         try (var room = new DiskReserve(List.of(FILLING), reserve, new SimpleMeterRegistry(), folder -> left.get())) {
             assertTrue(room.isFull(lines) && room.mayFollow(lines) && !room.mayResume(lines));
+            assertTrue(room.mayWrite(lines, 0));
+            assertFalse(room.mayWrite(lines, 1));
             left.set(reserve / 2);
             await(() -> !room.mayFollow(lines));
             left.set(reserve);

@@ -1,0 +1,58 @@
+package io.weirlog.replication.core;
+
+/// Decides when a replica's next round of repair may begin, and whether it verifies known damage again. Damage without
+/// a good copy may last for years, and must not keep a disk busy.
+public final class RepairPace {
+    private static final long PAUSE_MILLIS_MIN = 250;
+    private static final long PAUSE_MILLIS_MAX = 15_000;
+    /// Rounds that lead to no repair read about 32 MiB a second at most, on average.
+    private static final int READ_BYTES_PER_MILLI = 32 << 10;
+    /// Damage that has lasted long is verified again at about 1 MiB a second.
+    private static final int KNOWN_BYTES_PER_MILLI = 1 << 10;
+
+    private int attempt;
+    private long pauseMillis = PAUSE_MILLIS_MIN;
+    private long pausesUntilMillis = Long.MIN_VALUE;
+    private long damagedSinceMillis;
+    private long trustsMarksUntilMillis = Long.MIN_VALUE;
+
+    /// @param isSound whether no damage is left
+    /// @param hasRepaired whether it has replaced a segment
+    public record Round(boolean isSound, boolean hasRepaired, long verifiedBytes, long fetchedBytes) {}
+
+    /// The number of rounds that have left damage, since the log was last sound.
+    public int attempt() {
+        return attempt;
+    }
+
+    public boolean mayBegin(long nowMillis) {
+        return nowMillis >= pausesUntilMillis;
+    }
+
+    /// A mark may come from a read error that has passed. It is trusted for no longer than the damage has lasted.
+    public boolean verifiesMarks(long nowMillis) {
+        return nowMillis >= trustsMarksUntilMillis;
+    }
+
+    /// Lets the next round begin at once, and verify all marks.
+    public void hurry() {
+        pausesUntilMillis = Long.MIN_VALUE;
+        trustsMarksUntilMillis = Long.MIN_VALUE;
+    }
+
+    public void ended(Round round, long nowMillis) {
+        if (attempt == 0) {
+            damagedSinceMillis = nowMillis;
+        }
+        if (round.isSound() || round.hasRepaired()) {
+            trustsMarksUntilMillis = Long.MIN_VALUE;
+        } else if (round.verifiedBytes() > 0 && verifiesMarks(nowMillis)) {
+            trustsMarksUntilMillis =
+                    nowMillis + Math.min(nowMillis - damagedSinceMillis, round.verifiedBytes() / KNOWN_BYTES_PER_MILLI);
+        }
+        attempt = round.isSound() ? 0 : attempt + 1;
+        pauseMillis = round.isSound() ? PAUSE_MILLIS_MIN : Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
+        var readMillis = (round.verifiedBytes() + round.fetchedBytes()) / READ_BYTES_PER_MILLI;
+        pausesUntilMillis = nowMillis + (round.hasRepaired() ? 0 : Math.max(pauseMillis, readMillis));
+    }
+}
