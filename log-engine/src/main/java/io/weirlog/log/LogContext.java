@@ -1,12 +1,17 @@
 package io.weirlog.log;
 
 import io.weirlog.log.storage.Storage;
+import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What all parts of one log share: where it lies and how it is kept.
 final class LogContext {
+    private static final Logger LOG = LoggerFactory.getLogger(LogContext.class);
+
     private final Storage storage;
     private final Path directory;
     private final PartitionIdentity identity;
@@ -83,6 +88,11 @@ final class LogContext {
                 some.add(opened);
                 opened.keepOpen();
             }
+        } catch (SystemLimitException e) {
+            throw e;
+        } catch (IOException e) {
+            // The step does not need this file, and its caller would take the error for a failed write (L6).
+            LOG.warn("{} cannot be opened: {}", file(LogFileNames.METADATA), e.toString());
         } finally {
             for (var opened : some) {
                 opened.close();

@@ -2,16 +2,21 @@ package io.weirlog.log;
 
 import io.weirlog.log.ProducerTable.Entry;
 import io.weirlog.log.storage.SmallFiles;
+import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The `.snapshot` files of one log: what it said of its producers at the offset in the name. They only save time:
 /// without them the table is built from the batches. By the owner.
 final class ProducerSnapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
+
     /// The latest of all are kept wherever they are, in case the very latest is damaged.
     private static final int LATEST_KEPT = 2;
     /// More than a million producers.
@@ -57,6 +62,11 @@ final class ProducerSnapshots {
             var bytes = ByteBuffer.allocate((int) sizeBytes);
             in.read(0, bytes);
             return ProducerSnapshot.decode(bytes.flip()).filter(entries -> ProducerSnapshot.canBeOf(offset, entries));
+        } catch (SystemLimitException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.warn("{}: the snapshot at offset {} cannot be read: {}", context.directory(), offset, e.toString());
+            return Optional.empty();
         }
     }
 

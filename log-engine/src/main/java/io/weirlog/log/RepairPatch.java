@@ -27,6 +27,9 @@ final class RepairPatch implements AutoCloseable {
     /// The offsets that it replaces, ascending.
     private List<OffsetRange> ranges;
 
+    /// The offsets among them that were given up, ascending.
+    private final List<OffsetRange> skipped = new ArrayList<>();
+
     private RepairScope scope = RepairScope.HOLES;
     private long otherDeletesEnd;
     /// It has everything before this offset.
@@ -105,7 +108,16 @@ final class RepairPatch implements AutoCloseable {
 
     /// Gives up the wanted offsets before `end`.
     void skip(Offset end) {
-        next = Math.min(end.value(), wanted().orElseThrow().range().to().value());
+        var wanted = wanted().orElseThrow().range();
+        var range = new OffsetRange(wanted.from(), end.isBefore(wanted.to()) ? end : wanted.to());
+        var joins = !skipped.isEmpty() && skipped.getLast().to().equals(range.from());
+        skipped.add(joins ? skipped.removeLast().span(range) : range);
+        next = range.to().value();
+    }
+
+    /// Whether a sound batch of the damaged log gives way to the patch. It stays where nobody supplies another.
+    boolean replaces(OffsetRange batch) {
+        return ranges.stream().anyMatch(batch::overlaps) && skipped.stream().noneMatch(range -> range.encloses(batch));
     }
 
     /// Whether an answer's log has dropped the same deletes as the one that widened the scope, if any did.
@@ -157,6 +169,7 @@ final class RepairPatch implements AutoCloseable {
         otherDeletesEnd = otherEnd;
         next = view.logStartOffset();
         sizeBytes = 0;
+        skipped.clear();
     }
 
     private List<ByteBuffer> validated(ByteBuffer bytes, RepairRequest request, long end)

@@ -182,12 +182,24 @@ final class Segment implements MappedIndexes.Owner {
         leaving = true;
         unopenable = null;
         try {
-            reader().keepOpen();
+            keepOpen(reader());
             indexes();
         } catch (DamagedLogException e) {
             unopenable = e; // A damaged segment must be able to leave the log.
         }
         transactions().openForReaders();
+    }
+
+    private void keepOpen(SegmentFile open) throws IOException {
+        try {
+            open.keepOpen();
+        } catch (UnreadableLogException e) {
+            // A later read would open the name again, which may be another segment's by then.
+            unopenable = e;
+            reader = null;
+            open.close();
+            throw e;
+        }
     }
 
     private void checkOpenable() throws DamagedLogException {

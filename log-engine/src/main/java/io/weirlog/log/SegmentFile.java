@@ -95,7 +95,13 @@ final class SegmentFile implements Closeable {
 
     /// See [Storage.ReadableFile#keepOpen].
     void keepOpen() throws IOException {
-        file.keepOpen();
+        try {
+            file.keepOpen();
+        } catch (SystemLimitException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UnreadableLogException(path, 0, e);
+        }
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class SegmentRepair implements AutoCloseable {
         return patch.rewrittenBytes();
     }
 
-    /// Gives up the wanted offsets before `end`: their records are lost.
+    /// Gives up the wanted offsets before `end`: their records are lost, unless this log has them in sound batches.
     public void skip(Offset end) {
         patch.skip(end);
     }

@@ -96,7 +96,7 @@ final class SegmentRewrite implements AutoCloseable {
         endsSoundly = hole.isEmpty();
         if (hole.isEmpty()) {
             var batch = OffsetRange.of(own.batch().baseOffset(), own.batch().nextOffset());
-            hasOwn = patch.ranges().stream().noneMatch(batch::overlaps);
+            hasOwn = !patch.replaces(batch);
         } else if (patch.ranges().stream().noneMatch(range -> range.encloses(hole.get()))) {
             context.damage().report(hole.get());
             throw new CorruptLogException(old.file(), hole.get());

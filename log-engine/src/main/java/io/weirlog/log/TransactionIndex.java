@@ -5,7 +5,6 @@ import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -262,7 +261,9 @@ public final class TransactionIndex {
         if (!isEmpty()) {
             try {
                 reader().keepOpen();
-            } catch (NoSuchFileException e) {
+            } catch (SystemLimitException e) {
+                throw e;
+            } catch (IOException e) {
                 reject(); // The segment must be able to leave. Its readers validate whatever gets the name.
             }
         }

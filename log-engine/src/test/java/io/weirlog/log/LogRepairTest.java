@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
@@ -37,12 +38,25 @@ class LogRepairTest {
         return log;
     }
 
-    private static void repair(LogRepair damaged, PartitionLog source) throws IOException {
-        try (var verification = damaged.verify(EVERYTHING)) {
+    private static void finish(LogVerification verification) throws IOException {
+        try (verification) {
             while (!verification.isDone()) {
                 verification.step(1 << 20);
             }
         }
+    }
+
+    private static void install(SegmentRepair segment) throws IOException {
+        while (!segment.isDone()) {
+            segment.rewrite(1 << 20);
+            if (segment.isReady()) {
+                segment.install();
+            }
+        }
+    }
+
+    static void repair(LogRepair damaged, PartitionLog source) throws IOException {
+        finish(damaged.verify(EVERYTHING));
         while (!damaged.damaged().isEmpty()) {
             var mark = damaged.damaged().getFirst();
             damaged.prepare(mark);
@@ -51,12 +65,7 @@ class LogRepairTest {
                     var answer = source.repair().read(segment.wanted().get(), 1);
                     assertTrue(segment.accept(assertInstanceOf(RepairAnswer.Batches.class, answer)));
                 }
-                while (!segment.isDone()) {
-                    segment.rewrite(1 << 20);
-                    if (segment.isReady()) {
-                        segment.install();
-                    }
-                }
+                install(segment);
             }
         }
     }
@@ -162,6 +171,45 @@ class LogRepairTest {
             disk.flipBit(FIRST, 500);
             repair(log.repair(), source);
             assertEquals(List.of(0L, 1L, 2L, 3L, 4L), offsets(log));
+        }
+    }
+
+    /// The repair also wants offsets 0 and 1, which are damaged at the source alone.
+    @Test
+    void skippedOffsetsKeepTheirSoundBatches() throws Exception {
+        var disk = FaultyStorage.ofOneThread(1);
+        var other = FaultyStorage.ofOneThread(2);
+        try (var source = withTombstone(other, true);
+                var log = withTombstone(disk, false)) {
+            disk.flipBit(LogFileNames.segmentFile(CrashRun.DIRECTORY, 2, LogFileNames.LOG), 500);
+            other.flipBit(FIRST, 500);
+            finish(log.repair().verify(EVERYTHING));
+            try (var segment =
+                    log.repair().begin(OffsetRange.of(2, 4), log.logEndOffset()).orElseThrow()) {
+                while (segment.wanted().isPresent()) {
+                    var answer = source.repair().read(segment.wanted().get(), 1);
+                    if (answer instanceof RepairAnswer.Damaged(var end)) {
+                        segment.skip(end);
+                    } else {
+                        assertTrue(segment.accept(assertInstanceOf(RepairAnswer.Batches.class, answer)));
+                    }
+                }
+                install(segment);
+            }
+            assertEquals(List.of(0L, 1L, 3L, 4L), offsets(log));
+        }
+    }
+
+    @Test
+    void aTruncationDuringAVerificationHidesNoDamage() throws IOException {
+        var disk = FaultyStorage.ofOneThread(1);
+        try (var log = written(disk)) {
+            disk.flipBit(FIRST, log.sizeBytes() * Byte.SIZE / 2 - 1);
+            var verification = log.repair().verify(EVERYTHING);
+            verification.step(1);
+            log.truncateTo(new Offset(6));
+            finish(verification);
+            assertEquals(List.of(OffsetRange.of(2, 4)), log.repair().damaged());
         }
     }
 }
