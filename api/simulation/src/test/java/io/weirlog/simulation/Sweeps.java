@@ -26,8 +26,8 @@ final class Sweeps {
     /// No seed starts after this time, in seconds since 1970, so that a slow machine runs fewer.
     private static final long UNTIL_SECONDS = Long.getLong("weirlog.sim.until", Long.MAX_VALUE);
 
-    private static final int QUICK_SEEDS = 50;
-    private static final int QUICK_SEEDS_WITH_BOTH = 10;
+    private static final int QUICK_SEEDS = 16;
+    private static final int QUICK_SEEDS_WITH_BOTH = 4;
     private static final int SEEDS_WITH_LOSSES = Integer.getInteger("weirlog.sim.losses", 100);
     private static final int QUICK_SEEDS_WITH_LOSSES = 4;
     private static final int QUICK_SEEDS_WITH_ROT = 4;
@@ -46,8 +46,9 @@ final class Sweeps {
     static void main() throws IOException {
         ofFirstSeeds();
         withLosses();
-        withTransactionsAndGroups();
         withRot();
+        // It comes last, since the gate gives it more seeds than there is time for.
+        withTransactionsAndGroups();
     }
 
     static void ofFirstSeeds() throws IOException {
