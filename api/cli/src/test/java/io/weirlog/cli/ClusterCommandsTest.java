@@ -1,18 +1,24 @@
 package io.weirlog.cli;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -107,6 +113,26 @@ class ClusterCommandsTest {
         assertTrue(damaged.out().contains("scrubbed-1, offsets 0 to 0: " + segment + " is damaged"), damaged.out());
         done("topic delete scrubbed");
         assertTrue(run("topic scrub scrubbed").err().contains("there is no topic 'scrubbed'"));
+    }
+
+    /// The client gets encoded batches, and finds the damage itself.
+    @Test
+    void aConsumerThatBeginsAtDamageMakesItKnown() throws IOException {
+        done("topic create rotten");
+        assertTrue(node.append("rotten", 0, "pay 100").getFirst().hasAppended());
+        var segment = folder.resolve("data/partitions/rotten-0/00000000000000000000.log");
+        var bytes = Files.readAllBytes(segment);
+        bytes[bytes.length - 2] ^= 1;
+        Files.write(segment, bytes);
+        var options = ConsumerOptions.builder().partition("rotten", 0, StartAt.offset(0));
+        try (var client = WeirlogClient.connect(node.clientAddress());
+                var consumer = client.consumer(options.build())) {
+            assertThrows(WeirlogException.class, () -> consumer.poll(Duration.ofSeconds(30)));
+            await(() -> run("cluster health").out().contains("rotten-0"));
+        } finally {
+            done("topic delete rotten");
+        }
+        await(() -> !run("cluster health").out().contains("rotten-0"));
     }
 
     @Test

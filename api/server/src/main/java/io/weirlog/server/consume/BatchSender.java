@@ -57,6 +57,10 @@ final class BatchSender {
         var aborted = AbortedBatches.ofLog(found.aborted());
         var end = slice.nextOffset().value();
         if (form.encoded()) {
+            if (!cursor.validated) {
+                cursor.validated = true;
+                reader.validate(cursor.id, slice, cursor.position);
+            }
             var bytes = slice.length();
             var count = offsets(cursor, end);
             var batch = encoded(cursor, end, count, highWatermark, aborted);

@@ -40,6 +40,8 @@ final class Cursor {
     boolean removed;
     /// This broker's own replica could not serve the reader, though it follows in sync.
     boolean notFromHere;
+    /// A read here has been validated since its start or its last seek.
+    boolean validated;
     /// Woken when there is more than was sent.
     Partitions.@Nullable Watch watch;
     /// Another broker, which leads the partition, sends it.
@@ -73,6 +75,7 @@ final class Cursor {
         halted = false;
         endAnnounced = false;
         notFromHere = false;
+        validated = false;
         release();
     }
 

@@ -5,6 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.OffsetRange;
+import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.request.AbortedBatches;
 import io.weirlog.server.request.LogBudget;
@@ -105,6 +106,25 @@ final class PartitionReader {
             lag.setAge(Duration.newBuilder().setSeconds(millis / 1000).setNanos((int) (millis % 1000) * 1_000_000));
         });
         return Optional.of(lag.build());
+    }
+
+    /// Reports damage in a slice that is sent encoded. A client that finds damage cannot report it, but reads there
+    /// again. So the first read after a start or a seek is validated, and the repair need not wait for the
+    /// scrubber.
+    void validate(TopicPartition id, LogSlice slice, long firstOffset) {
+        var endOffset = slice.nextOffset().value();
+        var bytes = ByteBuffer.allocate(slice.length());
+        try {
+            slice.copyTo(bytes);
+            var batches = new CheckedBatches(bytes.flip(), firstOffset, endOffset);
+            while (batches.hasNext()) {
+                var _ = batches.next();
+            }
+        } catch (MalformedBatchException e) {
+            reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), Optional.empty());
+        } catch (IOException e) {
+            reads.logFailure(id, e);
+        }
     }
 
     /// Plain records, or what keeps them from being read.
