@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// Reads all of a topic with Kafka's consumer, and only what is committed. For one thread.
-final class CommittedReader implements AutoCloseable {
+public final class CommittedReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
     /// A group waits for up to 45 s for a member that died while its coordinator changed.
     private static final Duration PATIENCE = Duration.ofSeconds(150);
@@ -28,7 +28,8 @@ final class CommittedReader implements AutoCloseable {
     private final KafkaConsumer<String, String> uncommitted;
 
     /// @param taker gets each record, those of a partition in their order
-    CommittedReader(String bootstrap, String topic, int partitions, Consumer<ConsumerRecord<String, String>> taker) {
+    public CommittedReader(
+            String bootstrap, String topic, int partitions, Consumer<ConsumerRecord<String, String>> taker) {
         this.partitions = IntStream.range(0, partitions)
                 .mapToObj(number -> new TopicPartition(topic, number))
                 .toList();
@@ -63,7 +64,7 @@ final class CommittedReader implements AutoCloseable {
     }
 
     /// Reads on to the last record of each partition. A transaction that nobody ends would hold it up.
-    void readToEnds() {
+    public void readToEnds() {
         var ends = uncommitted.endOffsets(partitions);
         readUntil(
                 () -> "read only to " + positions() + " of " + ends,

@@ -1,0 +1,71 @@
+package io.weirlog.deploy.cluster;
+
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.WeirlogClient;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+
+/// Writes one record to each partition, with `acks=all`, and waits for all of them before the next round. So each batch
+/// has one record, whose value follows from its offset. Unlike [SteadyLoad], it leaves a slow machine no backlog.
+final class LockstepLoad implements AutoCloseable {
+    private static final long PAUSE_MILLIS = 400;
+    private static final int VALUE_CHARS = 1_024;
+
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private final FutureTask<Long> writing;
+    private volatile long rounds;
+
+    LockstepLoad(WeirlogClient client, String topic, int partitions) {
+        writing = new FutureTask<>(() -> write(client, topic, partitions));
+    }
+
+    static String valueAt(int partition, long offset) {
+        var value = "partition " + partition + ", offset " + offset;
+        return value + ".".repeat(VALUE_CHARS - value.length());
+    }
+
+    void start() {
+        Thread.ofPlatform().name("load").daemon().start(writing);
+    }
+
+    private long write(WeirlogClient client, String topic, int partitions) throws Exception {
+        try (var producer = client.producer()) {
+            do {
+                var offset = rounds;
+                var sent = IntStream.range(0, partitions)
+                        .mapToObj(partition -> ProducerRecord.of(topic, valueAt(partition, offset))
+                                .toPartition(partition))
+                        .map(producer::send)
+                        .toArray(CompletableFuture<?>[]::new);
+                CompletableFuture.allOf(sent).get();
+                rounds = offset + 1;
+            } while (!stopping.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+        }
+        return rounds;
+    }
+
+    /// Returns how many records of each partition are acknowledged.
+    long acknowledged() {
+        if (writing.state() == Future.State.FAILED) {
+            throw new AssertionError("a record was not acknowledged", writing.exceptionNow());
+        }
+        return rounds;
+    }
+
+    /// Ends the load after its current round.
+    void finish() throws ExecutionException, InterruptedException, TimeoutException {
+        stopping.countDown();
+        writing.get(60, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void close() {
+        writing.cancel(true);
+    }
+}
