@@ -12,6 +12,7 @@ import io.weirlog.metadata.ratis.RaftLogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -104,7 +105,12 @@ class SoleVoterTest {
 
     /// Writes the entry by which node 1 begins to remove node 2.
     private static void beginRemoval(QuorumCluster cluster) throws IOException {
-        var log = RaftLogFile.read(cluster.raft(1, "current").resolve("log_inprogress_0"));
+        Path open;
+        // Each term begins a file, and a busy machine may need several elections.
+        try (var files = Files.newDirectoryStream(cluster.raft(1, "current"), "log_inprogress_*")) {
+            open = files.iterator().next();
+        }
+        var log = RaftLogFile.read(open);
         var last = log.entries().getLast();
         var entry = LogEntryProto.newBuilder()
                 .setTerm(last.term())
