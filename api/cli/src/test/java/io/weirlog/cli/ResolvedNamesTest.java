@@ -55,7 +55,17 @@ class ResolvedNamesTest {
             Thread.ofPlatform()
                     .daemon()
                     .start(() -> Main.main(new String[] {
-                        "server", "-c", "data.dir=" + arguments[0], "-c", "client.port=0", "-c", "http.port=off"
+                        "server",
+                        "-c",
+                        "data.dir=" + arguments[0],
+                        "-c",
+                        "client.port=0",
+                        "-c",
+                        "http.port=off",
+                        "-c",
+                        "internal.port=0",
+                        "-c",
+                        "raft.port=0"
                     }));
             var _ = System.in.read();
             var policy = Class.forName("sun.net.InetAddressCachePolicy");

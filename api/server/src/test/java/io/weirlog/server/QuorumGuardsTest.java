@@ -151,7 +151,8 @@ class QuorumGuardsTest {
                 .with(ConfigKeys.SHUTDOWN_GRACE, "8s")) {
             cluster.start(1, 2, 3);
             cluster.node(3).node.close();
-            Await.await("3 is missed", () -> isMissed(cluster.node(1), 3) || isMissed(cluster.node(2), 3));
+            // Right after an election the active controller misses the running one too.
+            Await.await("only 3 is missed", () -> missed(cluster.node(2)).equals(List.of(3)));
             var stopping = CompletableFuture.runAsync(cluster.node(2).node::close);
             assertThrows(TimeoutException.class, () -> stopping.get(3, TimeUnit.SECONDS));
             cluster.stop(3);
@@ -160,9 +161,17 @@ class QuorumGuardsTest {
         }
     }
 
-    private static boolean isMissed(TestNode node, int controller) {
-        return node.quorum().describeQuorum(DescribeQuorumRequest.getDefaultInstance()).getControllersList().stream()
-                .anyMatch(one -> one.getNodeId() == controller && one.hasInSync() && !one.getInSync());
+    private static List<Integer> missed(TestNode node) {
+        try {
+            var quorum = node.quorum().describeQuorum(DescribeQuorumRequest.getDefaultInstance());
+            return quorum.getControllersList().stream()
+                    .filter(one -> one.hasInSync() && !one.getInSync())
+                    .map(one -> one.getNodeId())
+                    .toList();
+        } catch (StatusRuntimeException e) {
+            // The node has asked the controller that stopped.
+            return List.of();
+        }
     }
 
     /// As an operator does, who is told to try again while controllers change.
