@@ -70,6 +70,8 @@ class Nodes:
             "num.partitions": 4,
             "default.replication.factor": 3,
             "group.initial.rebalance.delay.ms": 3000,
+            # The timestamps of test 0052 overflow into 1970, and retention would delete its records within a minute.
+            "topic.defaults.retention.ms": -1,
             "broker.rack": f"RACK{number}",
         }
 
