@@ -164,6 +164,7 @@ class QuorumClusterTest {
 
     @Test
     @Tag("long")
+    @Timeout(300)
     void aSnapshotMayBeLargerThanAMessage() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, SMALL).startAll(1, 2, 3)) {
             // Large ids, for large records of partitions.
