@@ -30,6 +30,7 @@ record Exchange(String request, String answer) {
             "log_end",
             "match_end",
             "message",
+            "metadata_index",
             "millis",
             "since_last_contact_ms",
             "size_bytes",
