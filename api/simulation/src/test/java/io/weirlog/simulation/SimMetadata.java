@@ -22,6 +22,7 @@ final class SimMetadata {
     private final List<List<MetadataEvent>> events = new ArrayList<>(List.of(List.of()));
     /// The command of each position but the first.
     private final List<MetadataCommand> commands = new ArrayList<>();
+    private boolean mistookLateRegistration;
     private final List<MetadataCommand> underWay = new ArrayList<>();
     private final SimSwitches switches;
     private final BiConsumer<MetadataState, List<MetadataEvent>> committed;
@@ -174,8 +175,31 @@ final class SimMetadata {
         return List.copyOf(underWay);
     }
 
+    /// Whether the registration of an ended life came so late that its directories looked like older copies. The
+    /// controllers cannot distinguish the two (ADR 16).
+    boolean mistookLateRegistration() {
+        return mistookLateRegistration;
+    }
+
+    private boolean isLateAndOlder(MetadataCommand.RegisterBroker late, MetadataState before) {
+        var recorded = before.generations(late.brokerId());
+        var isOlder = late.generations().entrySet().stream()
+                .anyMatch(each -> each.getValue() < recorded.getOrDefault(each.getKey(), 0L));
+        return isOlder && commands.stream().anyMatch(command -> isOfLaterLife(command, late));
+    }
+
+    /// The simulator numbers the incarnations of a broker in the order of its lives.
+    private static boolean isOfLaterLife(MetadataCommand command, MetadataCommand.RegisterBroker late) {
+        return command instanceof MetadataCommand.RegisterBroker other
+                && other.brokerId().equals(late.brokerId())
+                && other.incarnation().compareTo(late.incarnation()) > 0;
+    }
+
     private MetadataReply apply(MetadataCommand command) {
         var before = latest();
+        if (command instanceof MetadataCommand.RegisterBroker registration && isLateAndOlder(registration, before)) {
+            mistookLateRegistration = true;
+        }
         var applied = MetadataMachine.apply(before, before.index() + 1, switches.applied(command, before));
         var decided = applied.events().stream()
                 .map(event -> switches.decided(event, before))
