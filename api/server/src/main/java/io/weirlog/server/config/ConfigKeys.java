@@ -4,6 +4,7 @@ import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.tls.TlsVersion;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -17,6 +18,8 @@ public final class ConfigKeys {
 
     /// The upper limit of `max.request.bytes`, and so of any batch that any node has ever stored.
     public static final int BATCH_BYTES_MAX = 256 * MIB;
+
+    private static final List<ConfigKey<?>> DECLARED = new ArrayList<>();
 
     public static final ConfigKey<Integer> NODE_ID = key(
             "node.id",
@@ -38,40 +41,6 @@ public final class ConfigKeys {
             "data.dirs",
             ConfigTypes.folders(),
             "The folders for partitions, usually one for each disk. Without it, data.dir.");
-    public static final ConfigKey<Integer> RECOVERY_THREADS = key(
-            "recovery.threads",
-            ConfigTypes.integer(1, 256),
-            Integer.toString(Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 256)),
-            "How many logs a starting node opens and recovers at the same time; by default one for each processor,"
-                    + " but at least 2.");
-    public static final ConfigKey<Integer> LOG_SYNC_THREADS = key(
-            "log.sync.threads",
-            ConfigTypes.integer(1, 256),
-            "2",
-            "The threads for each data directory that sync logs with durability=fsync.");
-    public static final ConfigKey<Boolean> LOG_SYNC_SHARED_ENABLE = key(
-            "log.sync.shared.enable",
-            ConfigTypes.trueOrFalse(),
-            "true",
-            "Whether one syncfs may serve all waiting logs of a data directory, if the file system supports it. It"
-                    + " also writes out the data of other programs on that file system.");
-    public static final ConfigKey<Long> DISK_RESERVE = key(
-            "disk.reserve",
-            ConfigTypes.bytesLong(0, 1024 * GIB),
-            "256MiB",
-            "The space that producers must leave free on the disk of a data directory. When no more is left, appends"
-                    + " to its partitions are refused; reading and deleting go on.");
-    public static final ConfigKey<Integer> HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS = key(
-            "replica.high.watermark.checkpoint.interval.ms",
-            ConfigTypes.integer(10, 600_000),
-            "5000",
-            "How often a broker saves the high watermarks of its partitions.");
-    public static final ConfigKey<Integer> REPLICA_LAG_TIME_MAX_MS = key(
-            "replica.lag.time.max.ms",
-            ConfigTypes.integer(500, 600_000),
-            "30000",
-            "How long a follower may be behind its leader before it leaves the in-sync set. Producers with acks=all"
-                    + " then no longer wait for it.");
     public static final ConfigKey<String> CLIENT_HOST =
             key("client.host", ConfigTypes.host(), "0.0.0.0", "The address that the port for clients is bound to.");
     public static final ConfigKey<Integer> CLIENT_PORT =
@@ -80,8 +49,17 @@ public final class ConfigKeys {
             "client.advertised.host",
             ConfigTypes.host(),
             "The host name that the node gives to clients. Without it, client.host, or the machine's name.");
+    public static final ConfigKey<String> INTERNAL_HOST = optionalKey(
+            "internal.host",
+            ConfigTypes.host(),
+            "The address that internal.port and raft.port are bound to. Without it, client.host.");
     public static final ConfigKey<Integer> INTERNAL_PORT =
             key("internal.port", ConfigTypes.port(), "7172", "The port for other nodes (gRPC).");
+    public static final ConfigKey<String> INTERNAL_ADVERTISED_HOST = optionalKey(
+            "internal.advertised.host",
+            ConfigTypes.host(),
+            "The host name that the node gives to other nodes. Without it, the node's own name in controller.quorum,"
+                    + " or the one that it gives to clients.");
     public static final ConfigKey<Integer> RAFT_PORT =
             key("raft.port", ConfigTypes.port(), "7173", "The port of the metadata quorum (Raft).");
     public static final ConfigKey<OptionalInt> HTTP_PORT = key(
@@ -90,6 +68,23 @@ public final class ConfigKeys {
             "7180",
             "The port for monitoring and the console (HTTP, on client.host): /metrics, /healthz and /readyz; or"
                     + " 'off'.");
+    public static final ConfigKey<Boolean> HTTP_RECORDS_ENABLE = key(
+            "http.records.enable",
+            ConfigTypes.trueOrFalse(),
+            "false",
+            "Whether http.port also serves records in JSON and accepts changes. The port is not encrypted, and asks"
+                    + " for a login only with auth.mode=on.");
+    public static final ConfigKey<Set<String>> HTTP_RECORDS_MASK = optionalKey(
+            "http.records.mask",
+            ConfigTypes.names(),
+            "Fields whose values http.port never shows, at any depth of records in JSON, and headers of these names:"
+                    + " a list such as password,iban.");
+    public static final ConfigKey<Boolean> CONSOLE_ENABLE = key(
+            "console.enable",
+            ConfigTypes.trueOrFalse(),
+            "true",
+            "Brokers: whether http.port serves the console, and what it shows of the cluster. Records, users and"
+                    + " changes also need http.records.enable. With tls.mode=on the console is off.");
     public static final ConfigKey<OptionalInt> KAFKA_PORT = key(
             "kafka.port",
             ConfigTypes.portOrOff(),
@@ -122,53 +117,12 @@ public final class ConfigKeys {
             ConfigTypes.trueOrFalse(),
             "false",
             "Brokers: whether a missing topic is created when a Kafka client asks for it.");
-    public static final ConfigKey<Integer> NUM_PARTITIONS = key(
-            "num.partitions",
-            ConfigTypes.integer(1, MetadataLimits.PARTITIONS_PER_TOPIC_MAX),
-            "1",
-            "The number of partitions of a new topic, unless the request names another.");
-    public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = optionalKey(
-            "default.replication.factor",
-            ConfigTypes.integer(1, MetadataLimits.REPLICAS_PER_PARTITION_MAX),
-            "The number of replicas of a new topic's partitions, unless the request names another. Without it, 3, or"
-                    + " the number of live brokers if that is lower.");
     public static final ConfigKey<Integer> GROUP_INITIAL_REBALANCE_DELAY_MS = key(
             "group.initial.rebalance.delay.ms",
             ConfigTypes.integer(0, 600_000),
             "3000",
             "Brokers: how long an empty group of Kafka clients waits for more members after the first one joins, so"
                     + " that members that start together share one rebalance.");
-    public static final ConfigKey<Boolean> HTTP_RECORDS_ENABLE = key(
-            "http.records.enable",
-            ConfigTypes.trueOrFalse(),
-            "false",
-            "Whether http.port also serves records in JSON and accepts changes. The port is not encrypted, and asks"
-                    + " for a login only with auth.mode=on.");
-    public static final ConfigKey<Set<String>> HTTP_RECORDS_MASK = optionalKey(
-            "http.records.mask",
-            ConfigTypes.names(),
-            "Fields whose values http.port never shows, at any depth of records in JSON, and headers of these names:"
-                    + " a list such as password,iban.");
-    public static final ConfigKey<Boolean> CONSOLE_ENABLE = key(
-            "console.enable",
-            ConfigTypes.trueOrFalse(),
-            "true",
-            "Brokers: whether http.port serves the console, and what it shows of the cluster. Records, users and"
-                    + " changes also need http.records.enable. With tls.mode=on the console is off.");
-    public static final ConfigKey<String> INTERNAL_HOST = optionalKey(
-            "internal.host",
-            ConfigTypes.host(),
-            "The address that internal.port and raft.port are bound to. Without it, client.host.");
-    public static final ConfigKey<String> INTERNAL_ADVERTISED_HOST = optionalKey(
-            "internal.advertised.host",
-            ConfigTypes.host(),
-            "The host name that the node gives to other nodes. Without it, the node's own name in controller.quorum,"
-                    + " or the one that it gives to clients.");
-    public static final ConfigKey<List<VoterAddress>> CONTROLLER_QUORUM = optionalKey(
-            "controller.quorum",
-            ConfigTypes.voters(),
-            "The nodes that keep the metadata, the same list on all nodes: ID@HOST[:RAFT_PORT[:INTERNAL_PORT]],..."
-                    + " The default ports are this node's raft.port and internal.port. Without it, this node alone.");
     public static final ConfigKey<Boolean> TLS_MODE = key(
             "tls.mode",
             ConfigTypes.onOrOff(),
@@ -245,6 +199,11 @@ public final class ConfigKeys {
             ConfigTypes.file(),
             "The file that records administrative changes and refusals, as JSON lines. Without it, they go to the"
                     + " node's log.");
+    public static final ConfigKey<List<VoterAddress>> CONTROLLER_QUORUM = optionalKey(
+            "controller.quorum",
+            ConfigTypes.voters(),
+            "The nodes that keep the metadata, the same list on all nodes: ID@HOST[:RAFT_PORT[:INTERNAL_PORT]],..."
+                    + " The default ports are this node's raft.port and internal.port. Without it, this node alone.");
     public static final ConfigKey<String> BROKER_RACK = optionalKey(
             "broker.rack",
             ConfigTypes.rack(),
@@ -286,6 +245,11 @@ public final class ConfigKeys {
             "10",
             "Controllers: the percentage of the partitions that prefer a broker which others may lead. Beyond it,"
                     + " their leaderships return to the broker.");
+    public static final ConfigKey<Duration> INTERNAL_TOPICS_CHECK_INTERVAL = key(
+            "internal.topics.check.interval",
+            ConfigTypes.duration(Duration.ofMillis(100), Duration.ofHours(24)),
+            "5s",
+            "Controllers: how often __offsets and __transactions are checked for missing replicas.");
     public static final ConfigKey<Integer> SHARDS = key(
             "shards",
             ConfigTypes.integer(1, 256),
@@ -314,11 +278,6 @@ public final class ConfigKeys {
             Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 4 / MIB * MIB)),
             "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
                     + " of the heap. Each user gets a share of it.");
-    public static final ConfigKey<Duration> INTERNAL_TOPICS_CHECK_INTERVAL = key(
-            "internal.topics.check.interval",
-            ConfigTypes.duration(Duration.ofMillis(100), Duration.ofHours(24)),
-            "5s",
-            "Controllers: how often __offsets and __transactions are checked for missing replicas.");
     public static final ConfigKey<Integer> GROUP_MAX_SIZE =
             key("group.max.size", ConfigTypes.integer(1, 10_000), "1000", "How many members a group may have.");
     public static final ConfigKey<Integer> GROUP_MIN_SESSION_TIMEOUT_MS = key(
@@ -375,6 +334,11 @@ public final class ConfigKeys {
             "1000",
             "How long a request takes before it is logged, with the time spent in each stage: ten a second at most."
                     + " 0: none is logged.");
+    public static final ConfigKey<LoggingFormat> LOGGING_FORMAT = key(
+            "logging.format",
+            ConfigTypes.loggingFormat(),
+            "text",
+            "The form of the node's log: text on standard error, or JSON lines on standard output.");
     public static final ConfigKey<Integer> CLIENT_MAX_CONNECTIONS = key(
             "client.max.connections",
             ConfigTypes.integer(1, 10_000_000),
@@ -392,17 +356,45 @@ public final class ConfigKeys {
             "10000",
             "How many calls, streams included, clients at one address may have open. Further calls get OVERLOADED."
                     + " Clients behind one proxy share an address.");
-    public static final ConfigKey<LoggingFormat> LOGGING_FORMAT = key(
-            "logging.format",
-            ConfigTypes.loggingFormat(),
-            "text",
-            "The form of the node's log: text on standard error, or JSON lines on standard output.");
     public static final ConfigKey<Duration> SHUTDOWN_GRACE = key(
             "shutdown.grace",
             ConfigTypes.duration(Duration.ZERO, Duration.ofHours(1)),
             "10s",
             "How long a stopping node lets requests in flight finish.");
-
+    public static final ConfigKey<Integer> RECOVERY_THREADS = key(
+            "recovery.threads",
+            ConfigTypes.integer(1, 256),
+            Integer.toString(Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 256)),
+            "How many logs a starting node opens and recovers at the same time; by default one for each processor,"
+                    + " but at least 2.");
+    public static final ConfigKey<Integer> LOG_SYNC_THREADS = key(
+            "log.sync.threads",
+            ConfigTypes.integer(1, 256),
+            "2",
+            "The threads for each data directory that sync logs with durability=fsync.");
+    public static final ConfigKey<Boolean> LOG_SYNC_SHARED_ENABLE = key(
+            "log.sync.shared.enable",
+            ConfigTypes.trueOrFalse(),
+            "true",
+            "Whether one syncfs may serve all waiting logs of a data directory, if the file system supports it. It"
+                    + " also writes out the data of other programs on that file system.");
+    public static final ConfigKey<Long> DISK_RESERVE = key(
+            "disk.reserve",
+            ConfigTypes.bytesLong(0, 1024 * GIB),
+            "256MiB",
+            "The space that producers must leave free on the disk of a data directory. When no more is left, appends"
+                    + " to its partitions are refused; reading and deleting go on.");
+    public static final ConfigKey<Integer> HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS = key(
+            "replica.high.watermark.checkpoint.interval.ms",
+            ConfigTypes.integer(10, 600_000),
+            "5000",
+            "How often a broker saves the high watermarks of its partitions.");
+    public static final ConfigKey<Integer> REPLICA_LAG_TIME_MAX_MS = key(
+            "replica.lag.time.max.ms",
+            ConfigTypes.integer(500, 600_000),
+            "30000",
+            "How long a follower may be behind its leader before it leaves the in-sync set. Producers with acks=all"
+                    + " then no longer wait for it.");
     public static final ConfigKey<Integer> LOG_CLEANER_THREADS = key(
             "log.cleaner.threads",
             ConfigTypes.integer(1, 64),
@@ -445,7 +437,6 @@ public final class ConfigKeys {
             "false",
             "Whether /metrics shows the size of each partition, for the 10,000 largest. Otherwise it shows only the"
                     + " sizes of topics.");
-
     public static final ConfigKey<LagDetail> METRICS_GROUP_LAG = key(
             "metrics.group.lag",
             ConfigTypes.lagDetail(),
@@ -462,101 +453,19 @@ public final class ConfigKeys {
             ConfigTypes.integer(1, Integer.MAX_VALUE),
             "86400000",
             "How long a partition remembers a producer that appends nothing and has no open transaction.");
+    public static final ConfigKey<Integer> NUM_PARTITIONS = key(
+            "num.partitions",
+            ConfigTypes.integer(1, MetadataLimits.PARTITIONS_PER_TOPIC_MAX),
+            "1",
+            "The number of partitions of a new topic, unless the request names another.");
+    public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = optionalKey(
+            "default.replication.factor",
+            ConfigTypes.integer(1, MetadataLimits.REPLICAS_PER_PARTITION_MAX),
+            "The number of replicas of a new topic's partitions, unless the request names another. Without it, 3, or"
+                    + " the number of live brokers if that is lower.");
 
-    /// In the order in which they are shown.
-    public static final List<ConfigKey<?>> ALL = List.of(
-            NODE_ID,
-            ROLES,
-            CLUSTER_ID,
-            DATA_DIR,
-            DATA_DIRS,
-            CLIENT_HOST,
-            CLIENT_PORT,
-            CLIENT_ADVERTISED_HOST,
-            INTERNAL_HOST,
-            INTERNAL_PORT,
-            INTERNAL_ADVERTISED_HOST,
-            RAFT_PORT,
-            HTTP_PORT,
-            HTTP_RECORDS_ENABLE,
-            HTTP_RECORDS_MASK,
-            CONSOLE_ENABLE,
-            KAFKA_PORT,
-            KAFKA_ADVERTISED_HOST,
-            KAFKA_ADVERTISED_PORT,
-            KAFKA_EXTERNAL_PORT,
-            KAFKA_EXTERNAL_ADVERTISED_HOST,
-            KAFKA_EXTERNAL_ADVERTISED_PORT,
-            AUTO_CREATE_TOPICS_ENABLE,
-            GROUP_INITIAL_REBALANCE_DELAY_MS,
-            TLS_MODE,
-            TLS_CERTIFICATE,
-            TLS_KEY,
-            TLS_CA,
-            TLS_CLIENT_AUTH,
-            TLS_MIN_VERSION,
-            TLS_NODE_IDENTITY,
-            TLS_RELOAD_INTERVAL,
-            AUTH_MODE,
-            AUTH_SUPER_USERS,
-            AUTH_ADMIN_TOKEN_FILE,
-            AUTH_CERTIFICATE_RULES,
-            AUTH_OIDC_ISSUER,
-            AUTH_OIDC_AUDIENCE,
-            AUTH_OIDC_KEYS,
-            AUTH_OIDC_USER_CLAIM,
-            AUTH_OIDC_CLOCK_SKEW,
-            AUTH_TRAIL_FILE,
-            CONTROLLER_QUORUM,
-            BROKER_RACK,
-            BROKER_SESSION_TIMEOUT_MS,
-            CONTROLLER_BROKEN_STREAM_GRACE_MS,
-            CONTROLLER_ELECTION_TIMEOUT_MS,
-            DISK_TIMEOUT_MS,
-            AUTO_LEADER_REBALANCE_ENABLE,
-            LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
-            LEADER_IMBALANCE_PER_BROKER_PERCENTAGE,
-            INTERNAL_TOPICS_CHECK_INTERVAL,
-            SHARDS,
-            MAX_REQUEST_BYTES,
-            REQUEST_MEMORY_BYTES,
-            REQUEST_MEMORY_PERCENT_PER_ADDRESS,
-            COORDINATOR_MEMORY_BYTES,
-            GROUP_MAX_SIZE,
-            GROUP_MIN_SESSION_TIMEOUT_MS,
-            GROUP_MAX_SESSION_TIMEOUT_MS,
-            OFFSETS_RETENTION_MINUTES,
-            TRANSACTION_MAX_TIMEOUT_MS,
-            TRANSACTIONAL_ID_EXPIRATION_MS,
-            TRANSACTIONAL_ID_MIN_IDLE_MS,
-            MAX_FETCH_BYTES,
-            PRODUCE_MAX_IN_FLIGHT_APPENDS,
-            RELAY_MAX_IN_FLIGHT,
-            SLOW_REQUEST_MS,
-            LOGGING_FORMAT,
-            CLIENT_MAX_CONNECTIONS,
-            CLIENT_MAX_CONNECTIONS_PER_ADDRESS,
-            CLIENT_MAX_CALLS_PER_ADDRESS,
-            SHUTDOWN_GRACE,
-            RECOVERY_THREADS,
-            LOG_SYNC_THREADS,
-            LOG_SYNC_SHARED_ENABLE,
-            DISK_RESERVE,
-            HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS,
-            REPLICA_LAG_TIME_MAX_MS,
-            LOG_CLEANER_THREADS,
-            LOG_CLEANER_DEDUPE_BUFFER_SIZE,
-            LOG_CLEANER_IO_MAX_BYTES_PER_SECOND,
-            LOG_CLEANER_BACKOFF_MS,
-            SCRUB_BYTES_PER_SECOND,
-            SCRUB_INTERVAL,
-            REASSIGNMENT_BYTES_PER_SECOND,
-            METRICS_PER_PARTITION,
-            METRICS_GROUP_LAG,
-            METRICS_GROUP_LAG_INTERVAL,
-            PRODUCER_ID_EXPIRATION_MS,
-            NUM_PARTITIONS,
-            DEFAULT_REPLICATION_FACTOR);
+    /// All keys in the order of their declaration, in which they are shown. Must follow the last key.
+    public static final List<ConfigKey<?>> ALL = List.copyOf(DECLARED);
 
     /// What follows it is the name of a topic config; see [io.weirlog.metadata.core.TopicConfigs].
     public static final String TOPIC_DEFAULTS_PREFIX = "topic.defaults.";
@@ -569,10 +478,15 @@ public final class ConfigKeys {
     }
 
     private static <T> ConfigKey<T> key(String name, ConfigType<T> type, String defaultText, String doc) {
-        return new ConfigKey<>(name, type, Optional.of(defaultText), doc);
+        return declared(new ConfigKey<>(name, type, Optional.of(defaultText), doc));
     }
 
     private static <T> ConfigKey<T> optionalKey(String name, ConfigType<T> type, String doc) {
-        return new ConfigKey<>(name, type, Optional.empty(), doc);
+        return declared(new ConfigKey<>(name, type, Optional.empty(), doc));
+    }
+
+    private static <T> ConfigKey<T> declared(ConfigKey<T> key) {
+        DECLARED.add(key);
+        return key;
     }
 }
