@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Endpoint;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.EmbeddedConfigs;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
@@ -215,19 +215,7 @@ class ClientPortTest {
     }
 
     private static NodeConfig withKafka(Path folder, int port) {
-        var config = NodeConfig.embedded(folder);
-        var network = config.network();
-        return config.withNetwork(new NodeConfig.Network(
-                network.clientHost(),
-                network.clientPort(),
-                network.advertisedHost(),
-                network.internalPort(),
-                network.raftPort(),
-                network.httpPort(),
-                network.httpRecords(),
-                Optional.of(new NodeConfig.KafkaPort(
-                        port, Optional.empty(), OptionalInt.empty(), false, 0, Optional.empty())),
-                network.tls()));
+        return EmbeddedConfigs.with(folder, ConfigKeys.KAFKA_PORT, port);
     }
 
     /// Binds nothing, and notes the calls to its listeners.

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.EmbeddedConfigs;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
@@ -25,7 +25,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,16 +53,8 @@ class NodeStartTest {
     @Test
     void portInUse() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var config = NodeConfig.embedded(dataDir);
-            var network = config.network();
             assertRefused(
-                    config.withNetwork(new NodeConfig.Network(
-                            network.clientHost(),
-                            taken.getLocalPort(),
-                            network.advertisedHost(),
-                            network.internalPort(),
-                            network.raftPort(),
-                            network.httpPort())),
+                    EmbeddedConfigs.with(dataDir, ConfigKeys.CLIENT_PORT, taken.getLocalPort()),
                     "cannot listen on 127.0.0.1:" + taken.getLocalPort());
         }
         assertStarts();
@@ -87,14 +78,14 @@ class NodeStartTest {
     @Test
     void folderOfAnotherNode() throws NodeStartException {
         assertStarts();
-        assertRefused(NodeConfig.embedded(dataDir).withNodeId(new BrokerId(7)), "belongs to node 1, this is node 7");
+        assertRefused(EmbeddedConfigs.with(dataDir, ConfigKeys.NODE_ID, 7), "belongs to node 1, this is node 7");
         assertStarts();
     }
 
     @Test
     void folderOfAnotherCluster() throws NodeStartException {
         assertStarts();
-        assertRefused(NodeConfig.embedded(dataDir).withClusterId("elsewhere"), "not to elsewhere");
+        assertRefused(EmbeddedConfigs.with(dataDir, ConfigKeys.CLUSTER_ID, "elsewhere"), "not to elsewhere");
         assertStarts();
     }
 
@@ -107,8 +98,10 @@ class NodeStartTest {
     }
 
     private NodeConfig spread(String... folders) {
-        return NodeConfig.embedded(dataDir.resolve("home"))
-                .withDirectories(List.of(folders).stream().map(dataDir::resolve).toList());
+        var paths = List.of(folders).stream()
+                .map(folder -> dataDir.resolve(folder).toString())
+                .toList();
+        return EmbeddedConfigs.with(dataDir.resolve("home"), ConfigKeys.DATA_DIRS, String.join(",", paths));
     }
 
     @Test
@@ -135,7 +128,7 @@ class NodeStartTest {
     void dataDirectoriesOfOthersAreRefusedByName() throws IOException, NodeStartException {
         TestNode.start(spread("a", "b")).close();
         try (var other = TestNode.start(
-                NodeConfig.embedded(dataDir.resolve("x")).withDirectories(List.of(dataDir.resolve("c"))))) {
+                EmbeddedConfigs.with(dataDir.resolve("x"), ConfigKeys.DATA_DIRS, dataDir.resolve("c")))) {
             assertRefused(spread("a", "c"), dataDir.resolve("c") + " is in use");
             other.createTopic("still-alive", 1, Map.of());
         }
@@ -223,10 +216,7 @@ class NodeStartTest {
 
     @Test
     void tellsWatchersHowItAndTheClusterAre() throws Exception {
-        var network = NodeConfig.embedded(dataDir).network();
-        var config = NodeConfig.embedded(dataDir)
-                .withNetwork(new NodeConfig.Network(
-                        network.clientHost(), 0, network.advertisedHost(), 0, 0, OptionalInt.of(0)));
+        var config = EmbeddedConfigs.with(dataDir, ConfigKeys.HTTP_PORT, 0);
         try (var node = TestNode.start(config);
                 var client = HttpClient.newHttpClient()) {
             node.createTopic("orders", 3, Map.of());

@@ -109,71 +109,13 @@ public record NodeConfig(
             Optional<KafkaPort> kafka,
             Optional<Tls> tls,
             Auth auth,
-            Console console) {
-        /// With the usual console, where everybody may do everything.
-        public Network(
-                String clientHost,
-                int clientPort,
-                Optional<String> advertisedHost,
-                int internalPort,
-                int raftPort,
-                OptionalInt httpPort,
-                boolean httpRecords,
-                Optional<KafkaPort> kafka,
-                Optional<Tls> tls) {
-            this(
-                    clientHost,
-                    clientPort,
-                    advertisedHost,
-                    internalPort,
-                    raftPort,
-                    httpPort,
-                    httpRecords,
-                    kafka,
-                    tls,
-                    Auth.OFF,
-                    Console.DEFAULT);
-        }
-
-        /// Without TLS, and without Kafka's clients.
-        public Network(
-                String clientHost,
-                int clientPort,
-                Optional<String> advertisedHost,
-                int internalPort,
-                int raftPort,
-                OptionalInt httpPort,
-                boolean httpRecords) {
-            this(
-                    clientHost,
-                    clientPort,
-                    advertisedHost,
-                    internalPort,
-                    raftPort,
-                    httpPort,
-                    httpRecords,
-                    Optional.empty(),
-                    Optional.empty());
-        }
-
-        /// With the defaults of all else.
-        public Network(
-                String clientHost,
-                int clientPort,
-                Optional<String> advertisedHost,
-                int internalPort,
-                int raftPort,
-                OptionalInt httpPort) {
-            this(clientHost, clientPort, advertisedHost, internalPort, raftPort, httpPort, false);
-        }
-    }
+            Console console) {}
 
     /// What people see with a browser.
     ///
     /// @param served while TLS is off
     /// @param maskedFields of records, whose values nobody is shown over HTTP
     public record Console(boolean served, Set<String> maskedFields) {
-        static final Console DEFAULT = new Console(true, Set.of());
 
         public Console {
             maskedFields = Set.copyOf(maskedFields);
@@ -239,13 +181,6 @@ public record NodeConfig(
             List<CertificateRule> certificateRules,
             Optional<Oidc> oidc,
             Optional<Path> trailFile) {
-        static final Auth OFF = new Auth(
-                AuthMode.OFF,
-                Set.of(),
-                Optional.empty(),
-                CertificateRule.parseAll("DEFAULT"),
-                Optional.empty(),
-                Optional.empty());
 
         public Auth {
             superUsers = Set.copyOf(superUsers);
@@ -386,23 +321,6 @@ public record NodeConfig(
         public Logs {
             directories = List.copyOf(directories);
         }
-
-        private Logs in(List<Path> newDirectories) {
-            return new Logs(
-                    newDirectories,
-                    recoveryThreads,
-                    sync,
-                    watermarkCheckpointInterval,
-                    replicaLagMax,
-                    cleaner,
-                    scrub,
-                    reassignmentBytesPerSecond,
-                    diskReserveBytes,
-                    metricsPerPartition,
-                    groupLag,
-                    groupLagInterval,
-                    producerExpiration);
-        }
     }
 
     /// A single node with both roles and the defaults of everything, bound to free ports of the loopback interface.
@@ -435,77 +353,5 @@ public record NodeConfig(
         return is(Role.CONTROLLER)
                 && cluster.controllers().size() > 1
                 && cluster.controller(nodeId).isPresent();
-    }
-
-    public NodeConfig withNodeId(BrokerId newNodeId) {
-        var copy = new Copy(this);
-        copy.nodeId = newNodeId;
-        copy.cluster = new Cluster(
-                cluster.controllers().stream()
-                        .map(one -> one.id().equals(nodeId)
-                                ? new Controller(newNodeId, one.host(), one.raftPort(), one.internalPort())
-                                : one)
-                        .toList(),
-                cluster.internalHost(),
-                cluster.internalAdvertisedHost(),
-                cluster.rack(),
-                cluster.liveness(),
-                cluster.balance());
-        return copy.done();
-    }
-
-    public NodeConfig withClusterId(String newClusterId) {
-        var copy = new Copy(this);
-        copy.clusterId = Optional.of(newClusterId);
-        return copy.done();
-    }
-
-    public NodeConfig withNetwork(Network newNetwork) {
-        var copy = new Copy(this);
-        copy.network = newNetwork;
-        return copy.done();
-    }
-
-    /// The same with its partitions in these folders.
-    public NodeConfig withDirectories(List<Path> directories) {
-        var copy = new Copy(this);
-        copy.logs = logs.in(directories);
-        return copy.done();
-    }
-
-    /// What becomes the same configuration with something else in it.
-    private static final class Copy {
-        private final NodeConfig of;
-        private BrokerId nodeId;
-        private Optional<String> clusterId;
-        private Network network;
-        private Cluster cluster;
-        private Logs logs;
-
-        Copy(NodeConfig of) {
-            this.of = of;
-            this.nodeId = of.nodeId;
-            this.clusterId = of.clusterId;
-            this.network = of.network;
-            this.cluster = of.cluster;
-            this.logs = of.logs;
-        }
-
-        NodeConfig done() {
-            return new NodeConfig(
-                    nodeId,
-                    of.roles,
-                    clusterId,
-                    of.dataDir,
-                    network,
-                    cluster,
-                    of.limits,
-                    of.coordination,
-                    of.shutdownGrace,
-                    logs,
-                    of.loggingFormat,
-                    of.newTopics,
-                    of.settings);
-        }
     }
 }

@@ -40,7 +40,7 @@ class NodeConfigLoaderTest {
         assertEquals(EnumSet.allOf(Role.class), valid.config().roles());
         assertEquals(Path.of("./weirlog-data"), valid.config().dataDir());
         assertEquals(
-                new NodeConfig.Network("0.0.0.0", 7171, Optional.empty(), 7172, 7173, OptionalInt.of(7180)),
+                plainNetwork("0.0.0.0", 7171, 7172, 7173, OptionalInt.of(7180)),
                 valid.config().network());
         assertEquals(8 << 20, valid.config().limits().maxRequestBytes());
         assertEquals(Duration.ofSeconds(10), valid.config().shutdownGrace());
@@ -70,7 +70,7 @@ class NodeConfigLoaderTest {
 
         assertEquals(new BrokerId(2), valid.config().nodeId());
         assertEquals(
-                new NodeConfig.Network("127.0.0.1", 2002, Optional.empty(), 3003, 7173, OptionalInt.of(7180)),
+                plainNetwork("127.0.0.1", 2002, 3003, 7173, OptionalInt.of(7180)),
                 valid.config().network());
         assertEquals(file + ":1", origin(valid, "node.id"));
         assertEquals("environment WEIRLOG_CLIENT_PORT", origin(valid, "client.port"));
@@ -405,10 +405,8 @@ class NodeConfigLoaderTest {
     @Test
     void anEmbeddedNodeListensOnFreePortsOfTheLoopbackInterface() {
         var config = NodeConfig.embedded(folder);
-        assertEquals(
-                new NodeConfig.Network("127.0.0.1", 0, Optional.empty(), 0, 0, OptionalInt.empty()), config.network());
+        assertEquals(plainNetwork("127.0.0.1", 0, 0, 0, OptionalInt.empty()), config.network());
         assertEquals(folder, config.dataDir());
-        assertEquals("abc", config.withClusterId("abc").clusterId().orElseThrow());
     }
 
     @Test
@@ -458,5 +456,29 @@ class NodeConfigLoaderTest {
                 .filter(setting -> setting.key().equals(key))
                 .map(setting -> setting.origin().toString())
                 .collect(Collectors.joining(" and "));
+    }
+
+    /// Without TLS, logins and Kafka's clients.
+    private static NodeConfig.Network plainNetwork(
+            String host, int port, int internalPort, int raftPort, OptionalInt httpPort) {
+        var open = new NodeConfig.Auth(
+                AuthMode.OFF,
+                Set.of(),
+                Optional.empty(),
+                CertificateRule.parseAll("DEFAULT"),
+                Optional.empty(),
+                Optional.empty());
+        return new NodeConfig.Network(
+                host,
+                port,
+                Optional.empty(),
+                internalPort,
+                raftPort,
+                httpPort,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                open,
+                new NodeConfig.Console(true, Set.of()));
     }
 }
