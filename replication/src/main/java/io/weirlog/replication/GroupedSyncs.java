@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,15 +14,6 @@ import org.slf4j.LoggerFactory;
 /// each log, are made durable together ([SyncGroup]). Everything else goes to the storage as it is, and so does
 /// what an owner's thread does: it must not wait for others.
 final class GroupedSyncs extends ForwardingStorage implements Closeable {
-    /// A thread whose work it is to wait for the disk.
-    static final class Waiting extends Thread {
-        private static final AtomicInteger NUMBERS = new AtomicInteger();
-
-        Waiting(Runnable task) {
-            super(task, "weirlog-logs-" + NUMBERS.getAndIncrement());
-        }
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(GroupedSyncs.class);
 
     /// By data directory, of those that have it.
@@ -57,7 +47,7 @@ final class GroupedSyncs extends ForwardingStorage implements Closeable {
     }
 
     private void sync(Path path, SyncGroup.Single single) throws IOException {
-        if (!(Thread.currentThread() instanceof Waiting)) {
+        if (!(Thread.currentThread() instanceof DiskWaitThread)) {
             single.sync();
             return;
         }

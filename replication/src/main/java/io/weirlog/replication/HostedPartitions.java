@@ -4,6 +4,7 @@ import io.weirlog.common.TopicPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,10 @@ final class HostedPartitions {
     /// All there are, at any time.
     Collection<PartitionHost> all() {
         return hosts.values();
+    }
+
+    Map<TopicPartition, PartitionHost> byId() {
+        return Collections.unmodifiableMap(hosts);
     }
 
     Set<TopicPartition> ids() {

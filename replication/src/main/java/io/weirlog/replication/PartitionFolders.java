@@ -18,6 +18,9 @@ record PartitionFolders(List<String> inUse, List<String> deleted, List<String> f
     /// Written and deleted to see whether the directory works.
     static final String PROBE = "write-probe";
 
+    /// Holds the position of the scrubber.
+    static final String SCRUB_CHECKPOINT = "scrub-checkpoint";
+
     /// See [FailedSyncs].
     static final Pattern FAILED_SYNCS = Pattern.compile("failed-syncs\\.([0-9]{1,9})");
 
@@ -32,8 +35,8 @@ record PartitionFolders(List<String> inUse, List<String> deleted, List<String> f
             PROBE,
             HighWatermarkCheckpoint.FILE,
             HighWatermarkCheckpoint.FILE + ".tmp",
-            ScrubCheckpoint.FILE,
-            ScrubCheckpoint.FILE + ".tmp");
+            SCRUB_CHECKPOINT,
+            SCRUB_CHECKPOINT + ".tmp");
 
     static PartitionFolders look(Storage storage, Path folder) throws IOException {
         var inUse = new ArrayList<String>();

@@ -160,7 +160,7 @@ public final class Partitions implements AutoCloseable {
                 janitor,
                 ticks,
                 new PeriodicTasks.Parts(hosted, directories, failures, services, followers, generations));
-        this.scrubber = new Scrubber(storage, hosted, directories, clock, execution, this::damaged);
+        this.scrubber = new Scrubber(storage, hosted.byId(), directories, clock, execution, this::damaged);
         periodic.start(config, execution, this::reportRecovery);
         logs.finishDeletions();
     }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 ///
 /// It has no checksum, because a wrong value only delays or shortens one pass.
 record ScrubCheckpoint(long beganMillis, OptionalLong completedMillis, Optional<Position> position) {
-    static final String FILE = "scrub-checkpoint";
+    static final String FILE = PartitionFolders.SCRUB_CHECKPOINT;
 
     private static final Pattern FORMAT = Pattern.compile(
             "version=0\nbegan=(\\d{1,18})(?:\ncompleted=(\\d{1,18}))?(?:\nposition=(\\S*) (\\d{1,18}))?");

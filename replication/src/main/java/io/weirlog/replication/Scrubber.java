@@ -33,7 +33,7 @@ public final class Scrubber {
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
     private final Storage storage;
-    private final HostedPartitions hosted;
+    private final Map<TopicPartition, PartitionHost> hosted;
     private final DataDirectories directories;
     private final ReplicationClock clock;
     private final Execution execution;
@@ -47,10 +47,11 @@ public final class Scrubber {
 
     private record RequestKey(UUID id, TopicId topic) {}
 
+    /// @param hosted a live view of the broker's partitions
     /// @param damaged see [Partitions#damaged]
     Scrubber(
             Storage storage,
-            HostedPartitions hosted,
+            Map<TopicPartition, PartitionHost> hosted,
             DataDirectories directories,
             ReplicationClock clock,
             Execution execution,
@@ -68,7 +69,7 @@ public final class Scrubber {
         isRecurring = config.bytesPerSecond().isPresent();
         for (var folder : directories.online()) {
             var scrubber = new DirectoryScrubber(
-                    new ScrubPasses(storage, folder, () -> hostsIn(folder, hosted.all()), clock),
+                    new ScrubPasses(storage, folder, () -> hostsIn(folder, hosted.values()), clock),
                     execution.timer(),
                     new DirectoryScrubber.Surroundings(
                             config,
@@ -135,7 +136,7 @@ public final class Scrubber {
     private void distribute(RequestedScrub scrub, TopicId topic, Collection<Integer> partitions) {
         var shares = new LinkedHashMap<DirectoryScrubber, List<PartitionHost>>();
         for (int partition : partitions) {
-            var host = hosted.find(new TopicPartition(topic, partition));
+            var host = Optional.ofNullable(hosted.get(new TopicPartition(topic, partition)));
             var scrubber = host.flatMap(one -> directories.folderOf(one.name())).map(scrubbers::get);
             if (scrubber.isPresent()) {
                 shares.computeIfAbsent(scrubber.get(), _ -> new ArrayList<>()).add(host.orElseThrow());

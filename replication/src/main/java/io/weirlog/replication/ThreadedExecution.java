@@ -44,7 +44,7 @@ final class ThreadedExecution implements Execution {
                 Thread.ofPlatform().daemon().name("weirlog-stream-", 0).factory();
             case SYNC -> Thread.ofPlatform().name("weirlog-sync-", 0).factory();
             case RECOVERY -> Thread.ofPlatform().name("weirlog-open-", 0).factory();
-            case DISK_WAIT -> GroupedSyncs.Waiting::new;
+            case DISK_WAIT -> DiskWaitThread::new;
         };
     }
 
