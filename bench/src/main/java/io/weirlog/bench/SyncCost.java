@@ -9,17 +9,17 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.Acks;
-import io.weirlog.replication.AppendCommand;
-import io.weirlog.replication.AppendResult;
-import io.weirlog.replication.DataDirectory;
-import io.weirlog.replication.IsrController;
-import io.weirlog.replication.PartitionAssignment;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.PartitionsConfig;
-import io.weirlog.replication.ReplicationClock;
-import io.weirlog.replication.SyncConfig;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -95,7 +95,7 @@ public final class SyncCost implements Callable<Integer> {
     }
 
     private void measure(Path folder, int count) throws IOException, InterruptedException {
-        var config = new PartitionsConfig(
+        var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(folder)),
                 2,
                 2 * inFlight + 1024,
@@ -106,7 +106,7 @@ public final class SyncCost implements Callable<Integer> {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(20),
                 CleanerConfig.DEFAULTS);
-        try (var partitions = new Partitions(
+        try (var partitions = new ReplicaManager(
                 SELF, new FileStorage(), config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE)) {
             var ids = host(partitions, count);
             var run = new Run(partitions, batch());
@@ -137,7 +137,7 @@ public final class SyncCost implements Callable<Integer> {
                 latencies.getValueAtPercentile(99) / 1e6);
     }
 
-    private List<TopicPartition> host(Partitions partitions, int count) throws InterruptedException {
+    private List<TopicPartition> host(ReplicaManager partitions, int count) throws InterruptedException {
         var topic = new TopicId(UUID.randomUUID());
         var config = LogConfig.builder()
                 .durability(Durability.fromConfig(durability).orElseThrow())
@@ -162,13 +162,13 @@ public final class SyncCost implements Callable<Integer> {
 
     /// A closed loop over some partitions.
     private static final class Run {
-        private final Partitions partitions;
+        private final ReplicaManager partitions;
         private final ByteBuffer batch;
         private final Recorder latencies = new Recorder(3);
         private final AtomicReference<String> problem = new AtomicReference<>("");
         private volatile boolean stopping;
 
-        Run(Partitions partitions, ByteBuffer batch) {
+        Run(ReplicaManager partitions, ByteBuffer batch) {
             this.partitions = partitions;
             this.batch = batch;
         }

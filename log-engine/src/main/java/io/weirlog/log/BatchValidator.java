@@ -1,10 +1,10 @@
 package io.weirlog.log;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.weirlog.log.BatchVerdict.Invalid;
-import io.weirlog.log.BatchVerdict.Reason;
-import io.weirlog.log.BatchVerdict.Valid;
-import io.weirlog.log.BatchVerdict.WrongRecord;
+import io.weirlog.log.BatchCheckResult.Invalid;
+import io.weirlog.log.BatchCheckResult.Reason;
+import io.weirlog.log.BatchCheckResult.Valid;
+import io.weirlog.log.BatchCheckResult.WrongRecord;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
@@ -28,12 +28,12 @@ public final class BatchValidator {
     private BatchValidator() {}
 
     /// As below, whatever times the records have.
-    public static BatchVerdict validate(ByteBuffer batch, BatchLimits limits) {
+    public static BatchCheckResult validate(ByteBuffer batch, BatchLimits limits) {
         return validate(batch, limits, TimestampBounds.NONE);
     }
 
     /// @param batch its remaining bytes are exactly one batch; its position stays
-    public static BatchVerdict validate(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
+    public static BatchCheckResult validate(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
         if (batch.remaining() < BatchFormat.HEADER_BYTES) {
             return new Invalid(
                     Reason.WRONG_LENGTH,
@@ -43,7 +43,7 @@ public final class BatchValidator {
         var view = RecordBatch.of(batch);
         return wrongHeader(view, batch.remaining(), limits)
                 .or(() -> limits.imported() ? ofAnyProducer(view) : wrongProducer(view))
-                .<BatchVerdict>map(invalid -> invalid)
+                .<BatchCheckResult>map(invalid -> invalid)
                 .orElseGet(() -> validateRecords(view, limits, bounds));
     }
 
@@ -136,7 +136,7 @@ public final class BatchValidator {
         return Optional.empty();
     }
 
-    private static BatchVerdict validateRecords(RecordBatch batch, BatchLimits limits, TimestampBounds bounds) {
+    private static BatchCheckResult validateRecords(RecordBatch batch, BatchLimits limits, TimestampBounds bounds) {
         try {
             var reader = RecordReader.open(batch, limits.decompressedBytesMax());
             // As in Kafka, times before 1970 count as none for the header, and so for the time index and retention.

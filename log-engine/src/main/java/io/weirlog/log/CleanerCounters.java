@@ -11,7 +11,7 @@ final class CleanerCounters {
     private long cleaningMillis;
     private long lastCleaningMillis;
 
-    void cleaned(CleaningOutcome.Cleaned outcome, long tookMillis) {
+    void cleaned(CleaningResult.Cleaned outcome, long tookMillis) {
         cleanings++;
         bytesRead += outcome.bytesRead();
         bytesWritten += outcome.bytesWritten();

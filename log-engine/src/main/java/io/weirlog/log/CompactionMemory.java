@@ -8,6 +8,6 @@ package io.weirlog.log;
 /// @param secret1 the other half
 public record CompactionMemory(long bytes, double loadFactor, long secret0, long secret1) {
     OffsetMap mapFor(long keysExpected) {
-        return new OffsetMap(bytes, loadFactor, keysExpected, new KeyHash(secret0, secret1));
+        return new OffsetMap(bytes, loadFactor, keysExpected, new KeyDigest(secret0, secret1));
     }
 }

@@ -31,7 +31,7 @@ final class Compactor {
         this.batches = new BatchStream(retained.view());
     }
 
-    CleaningOutcome clean(
+    CleaningResult clean(
             CompactionNeed need,
             CompactionMemory memory,
             DeleteOrder.Limits deleteLimits,
@@ -54,13 +54,13 @@ final class Compactor {
             var rewritten = extentsBefore(mappedEnd);
             for (var group : new CompactionPolicy(context.config()).group(rewritten)) {
                 if (!rewrite(group, filter, deletes, swapping)) {
-                    return new CleaningOutcome.Overtaken();
+                    return new CleaningResult.Overtaken();
                 }
             }
             if (!swapping.finish(mappedEnd, deletes.late())) {
-                return new CleaningOutcome.Overtaken();
+                return new CleaningResult.Overtaken();
             }
-            return new CleaningOutcome.Cleaned(
+            return new CleaningResult.Cleaned(
                     new Offset(mappedEnd),
                     bytesRead,
                     bytesWritten,

@@ -288,7 +288,7 @@ public final class LogCleaner implements AutoCloseable {
                     .log()
                     .compaction()
                     .clean(entry.log, memory, new Pace(entry), cleanPointMax.get(), wallMillis.getAsLong());
-            if (outcome instanceof CleaningOutcome.Cleaned cleaned) {
+            if (outcome instanceof CleaningResult.Cleaned cleaned) {
                 var tookMillis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos);
                 locked(() -> counters.cleaned(cleaned, tookMillis));
                 LOG.info("{}: cleaned in {} ms: {}", entry.log.name(), tookMillis, cleaned);

@@ -160,11 +160,11 @@ public final class LogCompaction {
     /// @param cleanPointMax as for [#need]
     /// @throws CorruptLogException if there is no good batch where one must be
     /// @throws InterruptedException if the pace says so
-    public CleaningOutcome clean(
+    public CleaningResult clean(
             OwnerThread owner, CompactionMemory memory, CleaningPace pace, Offset cleanPointMax, long nowMillis)
             throws IOException, InterruptedException {
         if (!rewriting.compareAndSet(false, true)) {
-            return new CleaningOutcome.Overtaken();
+            return new CleaningResult.Overtaken();
         }
         try {
             return cleanAlone(owner, memory, pace, cleanPointMax, nowMillis);
@@ -176,7 +176,7 @@ public final class LogCompaction {
         }
     }
 
-    private CleaningOutcome cleanAlone(
+    private CleaningResult cleanAlone(
             OwnerThread owner, CompactionMemory memory, CleaningPace pace, Offset cleanPointMax, long nowMillis)
             throws IOException, InterruptedException {
         var truncationsBefore = truncations.get();
@@ -185,14 +185,14 @@ public final class LogCompaction {
         var view = state.view();
         var need = need(view, cleanPointMax, nowMillis);
         if (need.dirtyBytes() == 0) {
-            return new CleaningOutcome.NothingToClean();
+            return new CleaningResult.NothingToClean();
         }
         var deleteLimits = new AtomicReference<DeleteOrder.Limits>();
         owner.run(() -> deleteLimits.set(deleteLimits(owner.copiedEnd(), nowMillis)));
         try (var segments = RetainedSegments.of(
                 view, view.segmentIndexOf(need.cleanableEnd().value() - 1) + 1)) {
             return segments.isEmpty()
-                    ? new CleaningOutcome.Overtaken()
+                    ? new CleaningResult.Overtaken()
                     : new Compactor(context, segments, transactions(owner, need), pace)
                             .clean(
                                     need,

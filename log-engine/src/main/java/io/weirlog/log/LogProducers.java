@@ -1,7 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Invariant;
-import io.weirlog.log.ProducerVerdict.Accepted;
+import io.weirlog.log.SequenceCheckResult.Accepted;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class LogProducers {
     void requireAccepted(RecordBatch batch) {
         var verdict = table.check(batch);
         Invariant.check(
-                verdict instanceof Accepted || verdict instanceof ProducerVerdict.UnknownProducer,
+                verdict instanceof Accepted || verdict instanceof SequenceCheckResult.UnknownProducer,
                 "P1: a batch of producer %s was to be appended that is %s",
                 batch.producerId(),
                 verdict);

@@ -39,7 +39,7 @@ final class LogRetention {
     }
 
     /// See [PartitionLog#applyRetention].
-    RetentionOutcome apply(long nowMillis, long trustedNow, Offset highWatermark) throws IOException {
+    RetentionResult apply(long nowMillis, long trustedNow, Offset highWatermark) throws IOException {
         state.checkWritable();
         try {
             appender.rollIfOverdue(nowMillis);
@@ -64,7 +64,7 @@ final class LogRetention {
             // What lies wholly before the log's start since a segment was closed there.
             expired = Math.max(expired, view.segmentIndexOf(view.logStartOffset()));
             return expired == 0
-                    ? new RetentionOutcome(0, 0)
+                    ? new RetentionResult(0, 0)
                     : startAtOrPoison(state.view().segment(expired).baseOffset());
         } catch (InternalError e) {
             throw state.poison(e);
@@ -136,7 +136,7 @@ final class LogRetention {
         startAtOrPoison(offset.value());
     }
 
-    private RetentionOutcome startAtOrPoison(long offset) throws IOException {
+    private RetentionResult startAtOrPoison(long offset) throws IOException {
         try {
             return startAt(offset);
         } catch (LogPoisonedException e) {
@@ -148,7 +148,7 @@ final class LogRetention {
         }
     }
 
-    private RetentionOutcome startAt(long offset) throws IOException {
+    private RetentionResult startAt(long offset) throws IOException {
         var view = state.view();
         context.needOpenFiles(FILES);
         syncer.beforeWrite();
@@ -170,6 +170,6 @@ final class LogRetention {
         } catch (IOException e) {
             throw state.poison(e);
         }
-        return new RetentionOutcome(gone, sizeBytes);
+        return new RetentionResult(gone, sizeBytes);
     }
 }

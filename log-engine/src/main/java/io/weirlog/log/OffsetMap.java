@@ -27,7 +27,7 @@ final class OffsetMap implements AutoCloseable {
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment memory;
-    private final KeyHash hash;
+    private final KeyDigest hash;
     private final long slots;
     private final long keysMax;
     private long keys;
@@ -36,7 +36,7 @@ final class OffsetMap implements AutoCloseable {
     /// @param memoryBytes how much memory the slots may take
     /// @param loadFactor which share of the slots may be used
     /// @param keysExpected no more slots are taken than these keys want
-    OffsetMap(long memoryBytes, double loadFactor, long keysExpected, KeyHash hash) {
+    OffsetMap(long memoryBytes, double loadFactor, long keysExpected, KeyDigest hash) {
         var wanted = (long) Math.ceil(keysExpected / loadFactor) + 1;
         this.slots = Math.max(SLOTS_MIN, Math.min(memoryBytes / SLOT_BYTES, wanted));
         // One slot stays free whatever the factor is, or a search for an absent key would not end.

@@ -196,13 +196,12 @@ public final class PartitionLog implements AutoCloseable {
     /// @param trustedMillis the time by which records expire; see [RetentionClock]
     /// @param highWatermark what is not wholly before it, or not before the first open transaction, stays (T1)
     /// @throws LogPoisonedException if a write failed; after any other exception the log is as it was
-    public RetentionOutcome applyRetention(long nowMillis, long trustedMillis, Offset highWatermark)
-            throws IOException {
+    public RetentionResult applyRetention(long nowMillis, long trustedMillis, Offset highWatermark) throws IOException {
         return retention.apply(nowMillis, Math.min(nowMillis, trustedMillis), highWatermark);
     }
 
     /// The same with a clock that is trusted.
-    public RetentionOutcome applyRetention(long nowMillis, Offset highWatermark) throws IOException {
+    public RetentionResult applyRetention(long nowMillis, Offset highWatermark) throws IOException {
         return applyRetention(nowMillis, nowMillis, highWatermark);
     }
 

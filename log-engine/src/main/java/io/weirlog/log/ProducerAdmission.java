@@ -1,7 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.ProducerVerdict.Accepted;
+import io.weirlog.log.SequenceCheckResult.Accepted;
 import io.weirlog.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ public final class ProducerAdmission {
     /// What is to be done with the next batch. If it is accepted it must be appended, after all that were before.
     ///
     /// @param batch one valid batch
-    public ProducerVerdict judge(ByteBuffer batch) {
+    public SequenceCheckResult judge(ByteBuffer batch) {
         var verdict = look(batch);
         if (verdict instanceof Accepted) {
             take(batch);
@@ -44,7 +44,7 @@ public final class ProducerAdmission {
     }
 
     /// As [#judge], but nothing follows from it.
-    public ProducerVerdict look(ByteBuffer batch) {
+    public SequenceCheckResult look(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var state = header.hasProducer() ? stateOf(header.producerId()) : null;
         return ProducerState.judge(state, header);

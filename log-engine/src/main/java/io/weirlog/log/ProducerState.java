@@ -3,13 +3,13 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import io.weirlog.log.ProducerTable.Appended;
 import io.weirlog.log.ProducerTable.Entry;
-import io.weirlog.log.ProducerVerdict.Accepted;
-import io.weirlog.log.ProducerVerdict.Duplicate;
-import io.weirlog.log.ProducerVerdict.Fenced;
-import io.weirlog.log.ProducerVerdict.OldDuplicate;
-import io.weirlog.log.ProducerVerdict.OutOfOrder;
-import io.weirlog.log.ProducerVerdict.OutsideTransaction;
-import io.weirlog.log.ProducerVerdict.UnknownProducer;
+import io.weirlog.log.SequenceCheckResult.Accepted;
+import io.weirlog.log.SequenceCheckResult.Duplicate;
+import io.weirlog.log.SequenceCheckResult.Fenced;
+import io.weirlog.log.SequenceCheckResult.OldDuplicate;
+import io.weirlog.log.SequenceCheckResult.OutOfOrder;
+import io.weirlog.log.SequenceCheckResult.OutsideTransaction;
+import io.weirlog.log.SequenceCheckResult.UnknownProducer;
 import io.weirlog.record.RecordBatch;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -75,7 +75,7 @@ final class ProducerState {
     }
 
     /// @param state what is known of the batch's producer, if it has one
-    static ProducerVerdict judge(@Nullable ProducerState state, RecordBatch batch) {
+    static SequenceCheckResult judge(@Nullable ProducerState state, RecordBatch batch) {
         if (state != null) {
             return state.judge(batch);
         }
@@ -83,7 +83,7 @@ final class ProducerState {
         return batch.hasProducer() && batch.baseSequence() != 0 ? new UnknownProducer(batch.baseSequence()) : ACCEPTED;
     }
 
-    private ProducerVerdict judge(RecordBatch batch) {
+    private SequenceCheckResult judge(RecordBatch batch) {
         if (batch.producerEpoch() < epoch) {
             return new Fenced(epoch, batch.producerEpoch());
         }
@@ -116,7 +116,7 @@ final class ProducerState {
     }
 
     /// A batch of a newer epoch is of the next transaction: the marker of this one is still on its way.
-    private ProducerVerdict inTransaction(RecordBatch batch) {
+    private SequenceCheckResult inTransaction(RecordBatch batch) {
         return transactionStart.isEmpty() || (batch.isTransactional() && batch.producerEpoch() == epoch)
                 ? ACCEPTED
                 : new OutsideTransaction(new Offset(transactionStart.getAsLong()));

@@ -102,7 +102,7 @@ public final class ProducerTable {
     }
 
     /// What to do with a batch that would be the next in the log (P1).
-    ProducerVerdict check(RecordBatch batch) {
+    SequenceCheckResult check(RecordBatch batch) {
         var producer = batch.hasProducer() ? producers.get(batch.producerId()) : null;
         return ProducerState.judge(producer, batch);
     }

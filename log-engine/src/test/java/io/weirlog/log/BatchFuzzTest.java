@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.log.BatchVerdict.Invalid;
-import io.weirlog.log.BatchVerdict.Reason;
-import io.weirlog.log.BatchVerdict.Valid;
+import io.weirlog.log.BatchCheckResult.Invalid;
+import io.weirlog.log.BatchCheckResult.Reason;
+import io.weirlog.log.BatchCheckResult.Valid;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.log.BatchVerdict.Invalid;
-import io.weirlog.log.BatchVerdict.Reason;
-import io.weirlog.log.BatchVerdict.Valid;
+import io.weirlog.log.BatchCheckResult.Invalid;
+import io.weirlog.log.BatchCheckResult.Reason;
+import io.weirlog.log.BatchCheckResult.Valid;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
@@ -214,20 +214,22 @@ class BatchValidatorTest {
     @Test
     void aCompactedTopicWantsKeys() {
         var limits = new BatchLimits(10_000, 100_000, true);
-        assertInstanceOf(BatchVerdict.Valid.class, BatchValidator.validate(TestLogs.batch(3, 10), limits));
+        assertInstanceOf(BatchCheckResult.Valid.class, BatchValidator.validate(TestLogs.batch(3, 10), limits));
         var builder = new RecordBatchBuilder(Compression.NONE, 100);
         builder.append(TestLogs.NOW, new byte[1], null, List.of());
         builder.append(TestLogs.NOW, (byte[]) null, new byte[1], List.of());
         builder.append(TestLogs.NOW, new byte[1], null, List.of());
         builder.append(TestLogs.NOW, (byte[]) null, new byte[1], List.of());
         var batch = builder.build();
-        var verdict = assertInstanceOf(BatchVerdict.Invalid.class, BatchValidator.validate(batch, limits));
-        assertEquals(BatchVerdict.Reason.KEY_MISSING, verdict.reason());
+        var verdict = assertInstanceOf(BatchCheckResult.Invalid.class, BatchValidator.validate(batch, limits));
+        assertEquals(BatchCheckResult.Reason.KEY_MISSING, verdict.reason());
         assertEquals(
                 List.of(1, 3),
-                verdict.records().stream().map(BatchVerdict.WrongRecord::index).toList());
+                verdict.records().stream()
+                        .map(BatchCheckResult.WrongRecord::index)
+                        .toList());
         assertEquals(verdict.message(), verdict.records().getFirst().message());
-        assertInstanceOf(BatchVerdict.Valid.class, BatchValidator.validate(batch, LIMITS));
+        assertInstanceOf(BatchCheckResult.Valid.class, BatchValidator.validate(batch, LIMITS));
     }
 
     @Test

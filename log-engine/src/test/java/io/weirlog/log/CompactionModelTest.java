@@ -159,7 +159,7 @@ class CompactionModelTest {
             var cleanPointMax = new Offset(random.nextBoolean() ? end : random.nextLong(end + 1));
             trace.add("clean to " + cleanPointMax);
             var outcome = log.compaction().clean(OwnerThread.Step::run, memory, bytes -> {}, cleanPointMax, now);
-            if (outcome instanceof CleaningOutcome.Cleaned cleaned) {
+            if (outcome instanceof CleaningResult.Cleaned cleaned) {
                 cleanings++;
                 assertTrue(cleaned.firstDirtyOffset().value() <= cleanPointMax.value(), "C2: " + cleaned);
                 modelClean(cleaned.firstDirtyOffset().value());

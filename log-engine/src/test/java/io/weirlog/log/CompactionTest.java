@@ -58,7 +58,7 @@ class CompactionTest {
         log.append(List.of(batch(Compression.NONE, records)), TestLogs.EPOCH, TestLogs.NOW);
     }
 
-    static CleaningOutcome clean(PartitionLog log, long nowMillis) throws Exception {
+    static CleaningResult clean(PartitionLog log, long nowMillis) throws Exception {
         return log.compaction().clean(OwnerThread.Step::run, MEMORY, bytes -> {}, log.logEndOffset(), nowMillis);
     }
 
@@ -98,7 +98,7 @@ class CompactionTest {
             log.roll();
             append(log, "a=3");
             var before = TestLogs.readAll(log);
-            var outcome = assertInstanceOf(CleaningOutcome.Cleaned.class, clean(log, TestLogs.NOW));
+            var outcome = assertInstanceOf(CleaningResult.Cleaned.class, clean(log, TestLogs.NOW));
             assertEquals(new Offset(6), outcome.firstDirtyOffset());
             // The active segment is as it was, and what is in it replaces nothing yet (C2).
             assertEquals(List.of("2:c=1", "4:a=2", "5:b=3", "6:a=3"), contents(log));
@@ -106,11 +106,11 @@ class CompactionTest {
                 assertEquals(before.get((int) record.offset()), record);
             }
             assertEquals(new Offset(7), log.logEndOffset());
-            assertInstanceOf(CleaningOutcome.NothingToClean.class, clean(log, TestLogs.NOW));
+            assertInstanceOf(CleaningResult.NothingToClean.class, clean(log, TestLogs.NOW));
         }
         try (var log = TestLogs.openLeader(directory, CONFIG)) {
             assertEquals(List.of("2:c=1", "4:a=2", "5:b=3", "6:a=3"), contents(log));
-            assertInstanceOf(CleaningOutcome.NothingToClean.class, clean(log, TestLogs.NOW));
+            assertInstanceOf(CleaningResult.NothingToClean.class, clean(log, TestLogs.NOW));
             append(log, "c=2");
             log.roll();
             clean(log, TestLogs.NOW);
@@ -153,7 +153,7 @@ class CompactionTest {
         log.roll();
         var before = TestLogs.slice(log, Offset.ZERO, 1 << 20, log.logEndOffset());
         var bytes = TestLogs.bytes(before);
-        var outcome = assertInstanceOf(CleaningOutcome.Cleaned.class, clean(log, TestLogs.NOW));
+        var outcome = assertInstanceOf(CleaningResult.Cleaned.class, clean(log, TestLogs.NOW));
         assertTrue(outcome.segmentsBefore() > 4, outcome.toString());
         assertEquals(60, outcome.recordsRead());
         assertEquals(5, outcome.recordsKept());
@@ -167,7 +167,7 @@ class CompactionTest {
         // What has become small is put together the next time.
         append(log, "key0=");
         log.roll();
-        outcome = assertInstanceOf(CleaningOutcome.Cleaned.class, clean(log, TestLogs.NOW));
+        outcome = assertInstanceOf(CleaningResult.Cleaned.class, clean(log, TestLogs.NOW));
         assertTrue(outcome.segmentsAfter() <= 2, outcome.toString());
         log.close();
     }
@@ -247,13 +247,13 @@ class CompactionTest {
             log.roll();
             append(log, "b=2");
             log.roll();
-            assertInstanceOf(CleaningOutcome.NothingToClean.class, cleanUpTo(log, 1));
+            assertInstanceOf(CleaningResult.NothingToClean.class, cleanUpTo(log, 1));
             cleanUpTo(log, 3);
             assertEquals(List.of("1:b=1", "2:a=2", "3:b=2"), contents(log));
         }
     }
 
-    private static CleaningOutcome cleanUpTo(PartitionLog log, long cleanPointMax) throws Exception {
+    private static CleaningResult cleanUpTo(PartitionLog log, long cleanPointMax) throws Exception {
         return log.compaction()
                 .clean(OwnerThread.Step::run, MEMORY, bytes -> {}, new Offset(cleanPointMax), TestLogs.NOW);
     }
@@ -271,7 +271,7 @@ class CompactionTest {
             for (var clean = false; !clean; rounds++) {
                 var outcome = log.compaction()
                         .clean(OwnerThread.Step::run, memory, bytes -> {}, log.logEndOffset(), TestLogs.NOW);
-                clean = outcome instanceof CleaningOutcome.NothingToClean;
+                clean = outcome instanceof CleaningResult.NothingToClean;
             }
             assertTrue(rounds > 5, "rounds: " + rounds);
             assertEquals(21, contents(log).size());
@@ -305,7 +305,7 @@ class CompactionTest {
                             bytes -> {},
                             log.logEndOffset(),
                             TestLogs.NOW);
-            assertInstanceOf(CleaningOutcome.Overtaken.class, overtaken);
+            assertInstanceOf(CleaningResult.Overtaken.class, overtaken);
             assertEquals(List.of("0:a=1"), contents(log));
             append(log, "a=3");
             append(log, "b=1");
@@ -369,7 +369,7 @@ class CompactionTest {
                 append(log, "a=" + round, "b=" + round);
                 log.roll();
                 append(log, "c=" + round);
-                assertInstanceOf(CleaningOutcome.Cleaned.class, clean(log, TestLogs.NOW));
+                assertInstanceOf(CleaningResult.Cleaned.class, clean(log, TestLogs.NOW));
             }
             Files.delete(directory.resolve(LogFileNames.CLEAN_SHUTDOWN));
             var last = TestLogs.names(directory).stream()

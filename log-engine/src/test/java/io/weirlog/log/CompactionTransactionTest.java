@@ -80,7 +80,7 @@ class CompactionTransactionTest {
             log.roll();
 
             // C2: the open transaction is not touched.
-            var outcome = assertInstanceOf(CleaningOutcome.Cleaned.class, CompactionTest.clean(log, TestLogs.NOW));
+            var outcome = assertInstanceOf(CleaningResult.Cleaned.class, CompactionTest.clean(log, TestLogs.NOW));
             assertEquals(new Offset(6), outcome.firstDirtyOffset());
             assertEquals(List.of("0-1:1", "[3-3:1]", "4-4:1", "[5-5:1]", "6-6:1"), batches(log));
 
@@ -121,7 +121,7 @@ class CompactionTransactionTest {
                     .clean(OwnerThread.Step::run, memory, bytes -> {}, log.logEndOffset(), TestLogs.NOW);
             assertEquals(
                     new Offset(8),
-                    assertInstanceOf(CleaningOutcome.Cleaned.class, outcome).firstDirtyOffset());
+                    assertInstanceOf(CleaningResult.Cleaned.class, outcome).firstDirtyOffset());
             assertEquals(List.of("0-6:7", "8-14:7", "15-15:1", "[16-16:1]"), batches(log));
             assertEquals(
                     1,

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.BatchVerdict.Invalid;
-import io.weirlog.log.BatchVerdict.Reason;
-import io.weirlog.log.BatchVerdict.Valid;
+import io.weirlog.log.BatchCheckResult.Invalid;
+import io.weirlog.log.BatchCheckResult.Reason;
+import io.weirlog.log.BatchCheckResult.Valid;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;

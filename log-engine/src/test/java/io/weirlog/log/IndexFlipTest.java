@@ -216,7 +216,7 @@ class IndexFlipTest {
             disk.flipBit(file, bit);
             try (var log = CrashRun.open(disk, CONFIG)) {
                 var outcome = log.applyRetention(TestLogs.NOW + 1000, log.logEndOffset());
-                assertEquals(new RetentionOutcome(0, 0), outcome, "bit " + bit);
+                assertEquals(new RetentionResult(0, 0), outcome, "bit " + bit);
             }
         }
     }

@@ -41,7 +41,7 @@ class KafkaCompactedOracleTest {
                 append(log, random);
                 log.roll();
                 assertInstanceOf(
-                        CleaningOutcome.Cleaned.class, CompactionTest.clean(log, TestLogs.NOW + round * 50_000_000L));
+                        CleaningResult.Cleaned.class, CompactionTest.clean(log, TestLogs.NOW + round * 50_000_000L));
                 // Of an empty segment the tool cannot read the index, which has room for more.
                 append(log, random);
                 var dump = KafkaOracleTest.dump(place, ".log", ".index", ".timeindex");

@@ -91,7 +91,7 @@ class KafkaOracleTest {
                 var expected = randomRecords(new Random(seed));
                 var batch = kafkaBatch(compression, expected);
                 assertEquals(
-                        new BatchVerdict.Valid(
+                        new BatchCheckResult.Valid(
                                 expected.size(), RecordBatch.of(batch).maxTimestamp()),
                         BatchValidator.validate(batch, log.config().batchLimits()),
                         "seed " + seed);

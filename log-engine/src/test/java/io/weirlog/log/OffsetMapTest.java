@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OffsetMapTest {
-    private static final KeyHash HASH = new KeyHash(1, 2);
+    private static final KeyDigest HASH = new KeyDigest(1, 2);
 
     private static ByteBuffer key(String text) {
         return ByteBuffer.wrap(text.getBytes(UTF_8)).order(ByteOrder.LITTLE_ENDIAN);
@@ -25,7 +25,7 @@ class OffsetMapTest {
     /// The first vectors that the authors of SipHash publish for 128 bits: key 00 to 0f, message 00, 01 and so on.
     @Test
     void theHashIsSipHash() {
-        var hash = new KeyHash(0x0706050403020100L, 0x0f0e0d0c0b0a0908L);
+        var hash = new KeyDigest(0x0706050403020100L, 0x0f0e0d0c0b0a0908L);
         var message = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
         for (var i = 0; i < message.capacity(); i++) {
             message.put(i, (byte) i);

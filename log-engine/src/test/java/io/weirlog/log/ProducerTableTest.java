@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.ProducerVerdict.Accepted;
-import io.weirlog.log.ProducerVerdict.Duplicate;
-import io.weirlog.log.ProducerVerdict.Fenced;
-import io.weirlog.log.ProducerVerdict.OldDuplicate;
-import io.weirlog.log.ProducerVerdict.OutOfOrder;
-import io.weirlog.log.ProducerVerdict.UnknownProducer;
+import io.weirlog.log.SequenceCheckResult.Accepted;
+import io.weirlog.log.SequenceCheckResult.Duplicate;
+import io.weirlog.log.SequenceCheckResult.Fenced;
+import io.weirlog.log.SequenceCheckResult.OldDuplicate;
+import io.weirlog.log.SequenceCheckResult.OutOfOrder;
+import io.weirlog.log.SequenceCheckResult.UnknownProducer;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
@@ -55,7 +55,7 @@ class ProducerTableTest {
     }
 
     /// Sends a batch as a leader would take it.
-    private ProducerVerdict send(long producerId, int epoch, int baseSequence, int records) {
+    private SequenceCheckResult send(long producerId, int epoch, int baseSequence, int records) {
         var batch = batch(producerId, epoch, baseSequence, records, end);
         var verdict = table.check(batch);
         if (verdict instanceof Accepted) {
@@ -214,7 +214,7 @@ class ProducerTableTest {
     void theNextTransactionWaitsForTheMarkerOfTheOneBefore() {
         table.take(batch(1, 0, 0, 1, end++, BatchFormat.TRANSACTIONAL_BIT));
         var next = batch(1, 1, 0, 1, end, BatchFormat.TRANSACTIONAL_BIT);
-        assertEquals(new ProducerVerdict.OutsideTransaction(Offset.ZERO), table.check(next));
+        assertEquals(new SequenceCheckResult.OutsideTransaction(Offset.ZERO), table.check(next));
         table.take(marker(1, 1, Outcome.ABORT, 1));
         assertEquals(ACCEPTED, table.check(next));
     }
@@ -222,7 +222,7 @@ class ProducerTableTest {
     @Test
     void aProducerInATransactionSendsNothingElse() {
         table.take(batch(1, 0, 0, 1, end++, BatchFormat.TRANSACTIONAL_BIT));
-        assertEquals(new ProducerVerdict.OutsideTransaction(Offset.ZERO), send(1, 0, 1, 1));
+        assertEquals(new SequenceCheckResult.OutsideTransaction(Offset.ZERO), send(1, 0, 1, 1));
         assertEquals(ACCEPTED, table.check(batch(1, 0, 1, 1, end, BatchFormat.TRANSACTIONAL_BIT)));
         table.take(marker(1, 1, Outcome.COMMIT, 0));
         assertEquals(ACCEPTED, send(1, 1, 0, 1));
@@ -359,7 +359,7 @@ class ProducerTableTest {
         };
     }
 
-    private static ProducerVerdict expected(List<Sent> all, Sent next) {
+    private static SequenceCheckResult expected(List<Sent> all, Sent next) {
         var own = all.stream().filter(s -> s.producerId() == next.producerId()).toList();
         if (own.isEmpty()) {
             return next.baseSequence() == 0 ? ACCEPTED : new UnknownProducer(next.baseSequence());

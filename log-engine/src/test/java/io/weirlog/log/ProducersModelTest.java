@@ -146,7 +146,7 @@ class ProducersModelTest {
             var buffers = new ArrayList<ByteBuffer>();
             for (var i = random.nextInt(4); i >= 0; i--) {
                 var batch = nextBatch();
-                if (admission.judge(batch) instanceof ProducerVerdict.Accepted) {
+                if (admission.judge(batch) instanceof SequenceCheckResult.Accepted) {
                     buffers.add(batch);
                     add(batch);
                 }

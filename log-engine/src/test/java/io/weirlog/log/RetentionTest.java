@@ -115,7 +115,7 @@ class RetentionTest {
         try (var log = TestLogs.openUnsynced(directory, config)) {
             var end = log.logEndOffset();
             var now = TestLogs.NOW + 16_000;
-            assertEquals(new RetentionOutcome(0, 0), log.applyRetention(now, new Offset(5)));
+            assertEquals(new RetentionResult(0, 0), log.applyRetention(now, new Offset(5)));
             var outcome = log.applyRetention(now, end);
             assertTrue(outcome.segments() > 2 && outcome.sizeBytes() > 1000, outcome.toString());
             var start = (int) log.logStartOffset().value();

@@ -57,7 +57,7 @@ class ShortenedTimeIndexTest {
             index.truncate(entriesKept * TimeIndex.ENTRY_BYTES);
         }
         try (var log = CrashRun.open(disk, CONFIG)) {
-            assertEquals(new RetentionOutcome(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
+            assertEquals(new RetentionResult(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
             log.roll();
             assertEquals(
                     Optional.of(new TimestampAndOffset(LATEST, new Offset(3))),
@@ -102,7 +102,7 @@ class ShortenedTimeIndexTest {
             index.truncate(TimeIndex.ENTRY_BYTES);
         }
         try (var log = CrashRun.open(disk, CONFIG)) {
-            assertEquals(new RetentionOutcome(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
+            assertEquals(new RetentionResult(0, 0), log.applyRetention(LATEST + 1, log.logEndOffset()));
         }
     }
 

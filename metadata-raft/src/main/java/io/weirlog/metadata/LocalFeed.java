@@ -1,6 +1,6 @@
 package io.weirlog.metadata;
 
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.weirlog.metadata;
 
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import java.util.concurrent.CompletableFuture;
 
 /// Proposes commands to the metadata quorum.

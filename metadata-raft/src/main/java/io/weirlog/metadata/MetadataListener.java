@@ -1,6 +1,6 @@
 package io.weirlog.metadata;
 
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import java.util.List;
 
 /// Told of every change of the metadata, in the order of the log and by one thread. A call must not block: it

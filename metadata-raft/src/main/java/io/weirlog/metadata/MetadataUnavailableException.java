@@ -21,7 +21,7 @@ public final class MetadataUnavailableException extends RuntimeException {
     }
 
     /// There has been no active controller for a while, so that waiting for one is no use.
-    static MetadataUnavailableException outage(String message, boolean outcomeKnownNotApplied) {
+    public static MetadataUnavailableException outage(String message, boolean outcomeKnownNotApplied) {
         return new MetadataUnavailableException(message, outcomeKnownNotApplied, true, null);
     }
 

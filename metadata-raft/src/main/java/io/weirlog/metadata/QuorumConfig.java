@@ -1,6 +1,7 @@
 package io.weirlog.metadata;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.image.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

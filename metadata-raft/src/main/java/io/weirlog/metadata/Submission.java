@@ -1,6 +1,6 @@
 package io.weirlog.metadata;
 
-import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.command.MetadataReply;
 
 /// What became of a command that was handed to this node.
 public sealed interface Submission {

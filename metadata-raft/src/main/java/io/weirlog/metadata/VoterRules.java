@@ -3,6 +3,7 @@ package io.weirlog.metadata;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MembershipResult.Reason;
 import io.weirlog.metadata.QuorumDescription.Member;
+import io.weirlog.metadata.image.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,19 +15,19 @@ import java.util.stream.Collectors;
 /// One voter is added or removed at a time, so that each majority of the voters before shares a member with each
 /// majority after. A change must leave a majority that lives, also if one more voter is lost wherever there are
 /// enough of them: so nothing is added and nobody who lives is removed while some other voter is down.
-final class VoterRules {
+public final class VoterRules {
     /// Five, and two more while voters are replaced.
     static final int VOTERS_MAX = 7;
 
     /// A voter answers each heartbeat, several a second.
-    static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+    public static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
     /// As far behind as a new voter may be when it gets its vote.
     static final long LAG_ENTRIES_MAX = 1_000;
 
     private VoterRules() {}
 
-    sealed interface Verdict {
+    public sealed interface Verdict {
         /// Go on.
         record Allowed() implements Verdict {}
 
@@ -36,7 +37,7 @@ final class VoterRules {
         record Forbidden(Reason reason, String message) implements Verdict {}
     }
 
-    static Verdict add(QuorumDescription quorum, BrokerId id, Endpoint endpoint) {
+    public static Verdict add(QuorumDescription quorum, BrokerId id, Endpoint endpoint) {
         var present = quorum.voter(id);
         if (present.isPresent()) {
             var known = present.get().endpoint();
@@ -61,7 +62,7 @@ final class VoterRules {
         return new Verdict.Allowed();
     }
 
-    static Verdict remove(QuorumDescription quorum, BrokerId id) {
+    public static Verdict remove(QuorumDescription quorum, BrokerId id) {
         if (quorum.voter(id).isEmpty()) {
             return new Verdict.Forbidden(
                     Reason.NOT_A_VOTER,
@@ -96,7 +97,7 @@ final class VoterRules {
 
     /// A voter counts only once it has confirmed an entry in this term. Until then its last contact is the time of the
     /// election, and a short log shows no lag.
-    static boolean isWell(Member voter) {
+    public static boolean isWell(Member voter) {
         return voter.progress()
                 .filter(progress -> progress.matchEnd() > 0)
                 .filter(progress ->
@@ -105,7 +106,7 @@ final class VoterRules {
     }
 
     /// Whether a voter has not answered in this term, and still has time to. A verdict would then take it for dead.
-    static boolean awaitsFirstAnswer(QuorumDescription quorum) {
+    public static boolean awaitsFirstAnswer(QuorumDescription quorum) {
         return quorum.voters().stream()
                 .flatMap(voter -> voter.progress().stream())
                 .anyMatch(progress ->

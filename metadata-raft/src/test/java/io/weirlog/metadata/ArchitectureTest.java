@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.weirlog.metadata.quorum.MetadataQuorum;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,8 @@ class ArchitectureTest {
     void theCoreIsPure() {
         noClasses()
                 .that()
-                .resideInAPackage("io.weirlog.metadata.core")
+                .resideInAnyPackage(
+                        "io.weirlog.metadata.core", "io.weirlog.metadata.command", "io.weirlog.metadata.image")
                 .should()
                 .dependOnClassesThat(resideInAPackage("java.io")
                         .or(resideInAPackage("java.nio.."))

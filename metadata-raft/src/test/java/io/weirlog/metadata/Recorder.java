@@ -3,17 +3,17 @@ package io.weirlog.metadata;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// A listener that follows the events and checks that they lead to the images it is shown.
-class Recorder implements MetadataListener {
+public class Recorder implements MetadataListener {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    MetadataImage image = MetadataImage.EMPTY;
-    int snapshots;
+    public MetadataImage image = MetadataImage.EMPTY;
+    public int snapshots;
     private MetadataState followed = MetadataState.EMPTY;
 
     @Override
@@ -39,7 +39,7 @@ class Recorder implements MetadataListener {
     }
 
     /// Waits until the topic is known here.
-    synchronized void await(String topic) throws InterruptedException {
+    public synchronized void await(String topic) throws InterruptedException {
         long deadline = System.nanoTime() + WAIT_NANOS_MAX;
         while (image.topic(topic).isEmpty()) {
             long nanosLeft = deadline - System.nanoTime();

@@ -9,6 +9,7 @@ import io.weirlog.metadata.MembershipResult.Reason;
 import io.weirlog.metadata.QuorumDescription.Member;
 import io.weirlog.metadata.QuorumDescription.Progress;
 import io.weirlog.metadata.VoterRules.Verdict;
+import io.weirlog.metadata.image.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

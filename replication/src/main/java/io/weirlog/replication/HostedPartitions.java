@@ -1,6 +1,12 @@
 package io.weirlog.replication;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.directory.Placement;
+import io.weirlog.replication.directory.StorageFailures;
+import io.weirlog.replication.execution.Execution;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.Shard;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +40,7 @@ final class HostedPartitions {
 
     /// @param onDeath told if an owner ends by an error, after which its partitions answer nobody
     HostedPartitions(
-            PartitionsConfig config, ReplicationClock clock, Execution execution, Consumer<Throwable> onDeath) {
+            ReplicaManagerConfig config, ReplicationClock clock, Execution execution, Consumer<Throwable> onDeath) {
         var folders = config.dataDirectories();
         var ofEach = Math.ceilDiv(config.shards(), folders.size());
         for (var folder : folders) {

@@ -2,6 +2,10 @@ package io.weirlog.replication;
 
 import io.weirlog.log.LogCleaner;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.DiskThreads;
+import io.weirlog.replication.partition.KnownWatermarks;
+import io.weirlog.replication.partition.PartitionHost;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,7 +19,7 @@ final class LogDisposal {
 
     private final DataDirectories directories;
     private final KnownWatermarks watermarks;
-    private final DirectoryTurns turns;
+    private final LogDirectoryQueue turns;
     private final DiskThreads threads;
     private final LogCleaner cleaner;
     private volatile boolean closing;
@@ -24,7 +28,7 @@ final class LogDisposal {
     LogDisposal(
             DataDirectories directories,
             KnownWatermarks watermarks,
-            DirectoryTurns turns,
+            LogDirectoryQueue turns,
             DiskThreads threads,
             LogCleaner cleaner) {
         this.directories = directories;
@@ -123,7 +127,7 @@ final class LogDisposal {
 
     void close(PartitionLog log) {
         try {
-            // A change off the owner's thread may still run: see [LogWork#begin].
+            // A change off the owner's thread may still run: see `LogWork.begin`.
             synchronized (log) {
                 log.close();
             }

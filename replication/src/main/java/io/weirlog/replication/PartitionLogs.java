@@ -18,6 +18,18 @@ import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.DiskThreads;
+import io.weirlog.replication.directory.Placement;
+import io.weirlog.replication.directory.StorageFailures;
+import io.weirlog.replication.execution.Execution;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.KnownWatermarks;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.partition.RepairManager;
+import io.weirlog.replication.partition.ShortLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,9 +58,9 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final Execution.Pool recovering;
     private final ReplicationClock clock;
     private final RecoveryProgress progress;
-    private final DirectoryTurns turns = new DirectoryTurns();
+    private final LogDirectoryQueue turns = new LogDirectoryQueue();
     private final LogDisposal disposal;
-    private final Shortfalls shortfalls;
+    private final ShortLogDetector shortfalls;
     private volatile boolean closing;
 
     /// What all logs have in common.
@@ -58,11 +70,11 @@ final class PartitionLogs implements PartitionHost.Disk {
     PartitionLogs(
             BrokerId self,
             Disk disk,
-            PartitionsConfig config,
+            ReplicaManagerConfig config,
             ReplicationClock clock,
             Execution execution,
             DelayedTasks later) {
-        this.shortfalls = new Shortfalls(self, disk.storage(), disk.directories(), disk.watermarks());
+        this.shortfalls = new ShortLogDetector(self, disk.storage(), disk.directories(), disk.watermarks());
         this.storage = disk.storage();
         this.directories = disk.directories();
         this.failures = disk.failures();
@@ -244,7 +256,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         return 0;
     }
 
-    private void stayOutFor(Shortfall found, PartitionHost host) {
+    private void stayOutFor(ShortLog found, PartitionHost host) {
         inOwnersThread(host, () -> host.outages().stopUntilHarmless(found, () -> openLater(found.directory(), host)));
         turns.leave(host);
     }
@@ -348,7 +360,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             }
         };
         var damaged = openDamaged(directory, host.assignment())
-                .map(log -> new Repairs.Closed(log, () -> openLater(directory, host), replace));
+                .map(log -> new RepairManager.Closed(log, () -> openLater(directory, host), replace));
         inOwnersThread(
                 host,
                 () -> damaged.ifPresentOrElse(

@@ -1,8 +1,13 @@
 package io.weirlog.replication;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.DirectoryGenerations;
+import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.ReassignmentThrottle;
+import io.weirlog.replication.partition.HostServices;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +34,7 @@ final class PeriodicTasks {
     private final DirectoryFailures failures;
     private final HostServices services;
     private final FollowerStreams followers;
-    private final Generations generations;
+    private final DirectoryGenerations generations;
 
     /// The objects that the tasks work on.
     record Parts(
@@ -38,7 +43,7 @@ final class PeriodicTasks {
             DirectoryFailures failures,
             HostServices services,
             FollowerStreams followers,
-            Generations generations) {}
+            DirectoryGenerations generations) {}
 
     /// The logs also use `janitor`, and the streams `ticks`. [#stop] ends their tasks too.
     PeriodicTasks(Execution.Timer janitor, Execution.Timer ticks, Parts parts) {
@@ -53,7 +58,7 @@ final class PeriodicTasks {
     }
 
     /// @param reportRecovery logs the progress of recovery, on the janitor's thread
-    void start(PartitionsConfig config, Execution execution, Runnable reportRecovery) {
+    void start(ReplicaManagerConfig config, Execution execution, Runnable reportRecovery) {
         janitor.every(config.retentionInterval().toMillis(), this::applyRetention);
         for (var folder : directories.online()) {
             // Each by itself: others must not wait for a disk that gives no answer.

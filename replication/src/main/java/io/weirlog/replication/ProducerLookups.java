@@ -1,6 +1,8 @@
 package io.weirlog.replication;
 
 import io.weirlog.log.ProducerTable;
+import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.PartitionView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 /// Partitions with roles: who may append, when an append counts, and who is told.
 ///
-/// [Partitions] is the way in. Each partition has one owner, its [Shard]; everything that changes it happens there,
-/// many requests a turn. Readers never enter the shard: they use the view that it publishes ([PublishedView]).
+/// [ReplicaManager] is the way in. Each partition has one owner, its `Shard`; everything that changes it happens there,
+/// many requests a turn. Readers never enter the shard: they use the view that it publishes (`PublishedView`).
 ///
 /// The classes know each other in one direction only:
 ///

@@ -20,10 +20,17 @@ import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToLeader;
+import io.weirlog.replication.partition.BadInput;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +64,7 @@ class BadLeaderTest {
     private Path folder;
 
     private final LinkedBlockingQueue<FollowerMessage> said = new LinkedBlockingQueue<>();
-    private @Nullable Partitions partitions;
+    private @Nullable ReplicaManager partitions;
     private ReplicaTransport.@Nullable Listener follower;
 
     private Outbound<ToLeader> connect(BrokerId leader, ReplicaTransport.Listener listener) {
@@ -89,7 +96,7 @@ class BadLeaderTest {
 
     @BeforeEach
     void start() throws Exception {
-        var config = new PartitionsConfig(
+        var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(folder)),
                 1,
                 1024,
@@ -100,7 +107,7 @@ class BadLeaderTest {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(1),
                 CleanerConfig.DEFAULTS);
-        partitions = new Partitions(
+        partitions = new ReplicaManager(
                 SELF, new FileStorage(), config, ReplicationClock.SYSTEM, this::connect, IsrController.NONE);
         follow();
     }
@@ -110,7 +117,7 @@ class BadLeaderTest {
         partitions().close();
     }
 
-    private Partitions partitions() {
+    private ReplicaManager partitions() {
         return Objects.requireNonNull(partitions);
     }
 

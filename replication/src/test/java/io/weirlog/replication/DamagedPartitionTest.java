@@ -11,6 +11,8 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -16,7 +16,16 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.FollowerStreams;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,10 +61,10 @@ class FailingDirectoriesTest {
     private final FailingStorage disks = new FailingStorage();
     private final TestRoom room = new TestRoom();
     private final Map<BrokerId, FollowerStreams> reachable = new ConcurrentHashMap<>();
-    private final Map<BrokerId, Partitions> brokers = new ConcurrentHashMap<>();
+    private final Map<BrokerId, ReplicaManager> brokers = new ConcurrentHashMap<>();
     private final Map<TopicPartition, TestController> controllers = new ConcurrentHashMap<>();
 
-    private static final class TestRoom implements DiskRoom {
+    private static final class TestRoom implements DiskSpace {
         volatile boolean full;
 
         @Override
@@ -94,10 +103,10 @@ class FailingDirectoriesTest {
     private void start(BrokerId id, Storage storage) throws Exception {
         var transport = new LoopTransport(id, reachable);
         transport.repairs = (_, _) -> new RepairAnswer.Declined();
-        var broker = new Partitions(
+        var broker = new ReplicaManager(
                 id,
                 storage,
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                                 List.of(DataDirectory.of(disk(id, "a")), DataDirectory.of(disk(id, "b"))),
                                 1,
                                 1024,
@@ -108,7 +117,7 @@ class FailingDirectoriesTest {
                                 Duration.ofMinutes(1),
                                 Duration.ofSeconds(1),
                                 CleanerConfig.DEFAULTS)
-                        .withRoom(id.equals(ONE) ? room : DiskRoom.UNKNOWN),
+                        .withRoom(id.equals(ONE) ? room : DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 transport,
                 changes -> CompletableFuture.completedFuture(changes.stream()
@@ -120,7 +129,7 @@ class FailingDirectoriesTest {
 
     @AfterEach
     void stop() {
-        brokers.values().forEach(Partitions::close);
+        brokers.values().forEach(ReplicaManager::close);
     }
 
     private Path disk(BrokerId id, String name) {
@@ -131,7 +140,7 @@ class FailingDirectoriesTest {
         return Objects.requireNonNull(controllers.get(id));
     }
 
-    private Partitions broker(BrokerId id) {
+    private ReplicaManager broker(BrokerId id) {
         return Objects.requireNonNull(brokers.get(id));
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The real file system, of which directories can be told to fail: every write and sync, and every opening, of what is
 /// below them.
-final class FailingStorage {
+public final class FailingStorage {
     private static final Set<String> OPENING =
             Set.of("openForRead", "openForWrite", "openNote", "list", "syncDirectory");
 
@@ -45,7 +45,7 @@ final class FailingStorage {
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicInteger reads = new AtomicInteger();
 
-    Storage storage() {
+    public Storage storage() {
         return (Storage) Proxy.newProxyInstance(
                 Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
                     if (arguments == null) {
@@ -103,11 +103,11 @@ final class FailingStorage {
         public void close() {}
     }
 
-    int fileSystemSyncs() {
+    public int fileSystemSyncs() {
         return fileSystemSyncs.get();
     }
 
-    void failFileSystemSyncs() {
+    public void failFileSystemSyncs() {
         failFileSystemSyncs = true;
     }
 
@@ -154,16 +154,16 @@ final class FailingStorage {
     }
 
     /// From now on the disk gives no answer, neither a good nor a bad one.
-    void silence(Path path) {
+    public void silence(Path path) {
         silent.add(path);
     }
 
     /// Returns once somebody waits for such a disk.
-    void awaitAsked() throws InterruptedException {
+    public void awaitAsked() throws InterruptedException {
         assertTrue(asked.await(20, TimeUnit.SECONDS));
     }
 
-    void answer() {
+    public void answer() {
         silent.clear();
         answers.countDown();
     }
@@ -195,7 +195,7 @@ final class FailingStorage {
     }
 
     /// From now on whoever syncs a file whose name begins so waits for the disk.
-    void hold(String names) {
+    public void hold(String names) {
         heldFiles = names;
     }
 
@@ -204,11 +204,11 @@ final class FailingStorage {
         heldFiles = NO_FILE;
     }
 
-    void awaitHeld() throws InterruptedException {
+    public void awaitHeld() throws InterruptedException {
         assertTrue(held.await(20, TimeUnit.SECONDS));
     }
 
-    void letGo() {
+    public void letGo() {
         heldFiles = NO_FILE;
         goesOn.countDown();
     }
@@ -222,11 +222,11 @@ final class FailingStorage {
         full.remove(directory);
     }
 
-    void mend(Path directory) {
+    public void mend(Path directory) {
         failing.remove(directory);
     }
 
-    void fail(Path directory) {
+    public void fail(Path directory) {
         failing.add(directory);
     }
 }

@@ -13,6 +13,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.partition.PartitionView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

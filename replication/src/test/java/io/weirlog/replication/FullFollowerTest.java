@@ -11,6 +11,8 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.partition.BadInput;
+import io.weirlog.replication.partition.PartitionView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.partition.PartitionView;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.io.TempDir;

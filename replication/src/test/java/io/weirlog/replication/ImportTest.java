@@ -7,6 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.partition.DeletionResult;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.testing.ImportedBatches;
 import io.weirlog.wire.Payload;
 import java.nio.ByteBuffer;
@@ -22,11 +28,11 @@ class ImportTest extends ThreeBrokers {
     private static final LogConfig IMPORTING =
             LogConfig.builder().importing(true).build();
 
-    private static AppendResult append(Partitions leader, long base, ByteBuffer batch) throws Exception {
+    private static AppendResult append(ReplicaManager leader, long base, ByteBuffer batch) throws Exception {
         return later(leader, base, batch).get(20, TimeUnit.SECONDS);
     }
 
-    private static CompletableFuture<AppendResult> later(Partitions leader, long base, ByteBuffer batch) {
+    private static CompletableFuture<AppendResult> later(ReplicaManager leader, long base, ByteBuffer batch) {
         var result = new CompletableFuture<AppendResult>();
         var offsets = RecordBatch.of(batch).lastOffsetDelta() + 1;
         leader.append(

@@ -12,10 +12,15 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToLeader;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,13 +33,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A broker that follows `orders-0` on a real disk. The test speaks for the leader.
-final class LoneFollower implements DiskRoom, AutoCloseable {
+final class LoneFollower implements DiskSpace, AutoCloseable {
     private static final BrokerId LEADER = new BrokerId(2);
     static final int EPOCH = 3;
 
     final FailingStorage disk = new FailingStorage();
     final SteppedClock clock = new SteppedClock();
-    final Partitions partitions;
+    final ReplicaManager partitions;
     volatile boolean full;
     /// Followers go on, but those that have stopped wait.
     volatile boolean tight;
@@ -44,7 +49,7 @@ final class LoneFollower implements DiskRoom, AutoCloseable {
 
     LoneFollower(Path folder) throws IOException {
         // With a second directory each shard has a thread of its own.
-        var config = new PartitionsConfig(
+        var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(folder.resolve("a")), DataDirectory.of(folder.resolve("b"))),
                 1,
                 1024,
@@ -55,7 +60,7 @@ final class LoneFollower implements DiskRoom, AutoCloseable {
                 Duration.ofMinutes(1),
                 Duration.ofSeconds(1),
                 new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)));
-        partitions = new Partitions(
+        partitions = new ReplicaManager(
                 LonePartition.SELF,
                 disk.storage(),
                 config.withRoom(this),

@@ -15,8 +15,17 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,29 +40,29 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A broker without others, on a real disk, and one partition (`orders-0`) that tests use it for.
-final class LonePartition implements AutoCloseable {
-    static final BrokerId SELF = new BrokerId(1);
-    static final TopicPartition ID = new TopicPartition(new TopicId(new UUID(1, 2)), 0);
+public final class LonePartition implements AutoCloseable {
+    public static final BrokerId SELF = new BrokerId(1);
+    public static final TopicPartition ID = new TopicPartition(new TopicId(new UUID(1, 2)), 0);
 
     private final Path folder;
     private final Storage storage;
-    private Partitions partitions;
+    private ReplicaManager partitions;
 
-    LonePartition(Path folder) throws IOException {
+    public LonePartition(Path folder) throws IOException {
         this(folder, new FileStorage());
     }
 
-    LonePartition(Path folder, Storage storage) throws IOException {
+    public LonePartition(Path folder, Storage storage) throws IOException {
         this.folder = folder;
         this.storage = storage;
         this.partitions = create(folder, storage);
     }
 
-    private static Partitions create(Path folder, Storage storage) throws IOException {
-        return new Partitions(
+    private static ReplicaManager create(Path folder, Storage storage) throws IOException {
+        return new ReplicaManager(
                 SELF,
                 storage,
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         2,
                         1024,
@@ -69,7 +78,7 @@ final class LonePartition implements AutoCloseable {
                 IsrController.NONE);
     }
 
-    Partitions partitions() {
+    public ReplicaManager partitions() {
         return partitions;
     }
 
@@ -79,7 +88,7 @@ final class LonePartition implements AutoCloseable {
     }
 
     /// The broker begins its next life. No partition is assigned to it yet.
-    void restart() throws IOException {
+    public void restart() throws IOException {
         close();
         partitions = create(folder, storage);
     }
@@ -87,16 +96,17 @@ final class LonePartition implements AutoCloseable {
     // Roles.
 
     /// This broker leads the partition, in epoch 4.
-    void host(LogConfig config) throws Exception {
+    public void host(LogConfig config) throws Exception {
         assign(List.of(SELF), Optional.of(SELF), 4, config);
     }
 
-    void assign(List<BrokerId> replicas, Optional<BrokerId> leader, int epoch, LogConfig config) throws Exception {
+    public void assign(List<BrokerId> replicas, Optional<BrokerId> leader, int epoch, LogConfig config)
+            throws Exception {
         partitions.assign(assignment(ID, replicas, leader, epoch, config));
         assertTrue(partitions.awaitOpen(List.of(ID), 20_000));
     }
 
-    static PartitionAssignment assignment(
+    public static PartitionAssignment assignment(
             TopicPartition id, List<BrokerId> replicas, Optional<BrokerId> leader, int epoch, LogConfig config) {
         var standing = new PartitionMetadata.Standing(new BrokerEpoch(1), true);
         var standings = replicas.stream().collect(Collectors.toMap(Function.identity(), replica -> standing));
@@ -104,14 +114,14 @@ final class LonePartition implements AutoCloseable {
         return new PartitionAssignment(id, "orders", leader, metadata, config);
     }
 
-    PartitionView.Leading leading() {
+    public PartitionView.Leading leading() {
         return assertInstanceOf(PartitionView.Leading.class, partitions.view(ID).orElseThrow());
     }
 
     // Appends.
 
     /// Appends two records and waits for the answer.
-    AppendResult append() throws Exception {
+    public AppendResult append() throws Exception {
         return get(append(Acks.ALL, Optional.empty(), 20_000));
     }
 
@@ -122,7 +132,7 @@ final class LonePartition implements AutoCloseable {
         return append(builder, acks, expected, timeoutMillis);
     }
 
-    CompletableFuture<AppendResult> append(
+    public CompletableFuture<AppendResult> append(
             RecordBatchBuilder builder, Acks acks, Optional<Offset> expected, long timeoutMillis) {
         var result = new CompletableFuture<AppendResult>();
         partitions.append(

@@ -13,6 +13,10 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.HighWatermarkCheckpoint;
+import io.weirlog.replication.partition.FollowerRole;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +65,7 @@ class LostLogTest extends ThreeBrokers {
 
     private void stopAll() {
         reachable.clear();
-        brokers.values().forEach(Partitions::close);
+        brokers.values().forEach(ReplicaManager::close);
         brokers.clear();
     }
 

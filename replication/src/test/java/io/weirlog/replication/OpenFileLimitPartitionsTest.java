@@ -16,8 +16,19 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.execution.ThreadedExecution;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,14 +56,14 @@ class OpenFileLimitPartitionsTest {
     private Path folder;
 
     private final FailingStorage disk = new FailingStorage();
-    private Partitions partitions;
+    private ReplicaManager partitions;
 
     @BeforeEach
     void start() throws Exception {
-        partitions = new Partitions(
+        partitions = new ReplicaManager(
                 SELF,
                 disk.storage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         1,
                         1024,

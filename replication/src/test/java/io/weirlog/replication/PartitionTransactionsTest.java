@@ -16,6 +16,13 @@ import io.weirlog.log.TransactionMarker;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.append.InTransaction;
+import io.weirlog.replication.append.MarkerAppendResult;
+import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,7 +101,7 @@ class PartitionTransactionsTest {
         question().complete(Optional.empty());
     }
 
-    private MarkerOutcome end(int epoch, Outcome outcome, int number, boolean epochRises) throws Exception {
+    private MarkerAppendResult end(int epoch, Outcome outcome, int number, boolean epochRises) throws Exception {
         return broker.partitions()
                 .appendMarker(
                         ID,
@@ -104,8 +111,8 @@ class PartitionTransactionsTest {
                 .get(20, TimeUnit.SECONDS);
     }
 
-    private static MarkerOutcome written(long offset) {
-        return new MarkerOutcome.Written(new Offset(offset));
+    private static MarkerAppendResult written(long offset) {
+        return new MarkerAppendResult.Written(new Offset(offset));
     }
 
     private static long offset(CompletableFuture<AppendResult> result) throws Exception {
@@ -142,16 +149,16 @@ class PartitionTransactionsTest {
         open();
         assertEquals(0, offset(first));
         assertEquals(written(2), end(1, Outcome.ABORT, 1, true));
-        assertEquals(new MarkerOutcome.AlreadyWritten(), end(1, Outcome.ABORT, 1, true));
+        assertEquals(new MarkerAppendResult.AlreadyWritten(), end(1, Outcome.ABORT, 1, true));
         assertEquals(
                 new AppendResult.NotAppended(new AppendRefusal.ProducerFenced((short) 1, (short) 0)), get(send(0, 2)));
         var next = send(1, 0);
         open();
         assertEquals(3, offset(next));
-        assertEquals(new MarkerOutcome.Late((short) 1), end(1, Outcome.ABORT, 1, true), "the next is open");
+        assertEquals(new MarkerAppendResult.Late((short) 1), end(1, Outcome.ABORT, 1, true), "the next is open");
         assertEquals(3, stable());
         assertEquals(written(5), end(2, Outcome.COMMIT, 2, true));
-        assertEquals(new MarkerOutcome.CoordinatorFenced(2), end(1, Outcome.ABORT, 1, true));
+        assertEquals(new MarkerAppendResult.CoordinatorFenced(2), end(1, Outcome.ABORT, 1, true));
     }
 
     @Test
@@ -177,7 +184,7 @@ class PartitionTransactionsTest {
         var next = send(0, 0);
         open();
         assertEquals(1, offset(next));
-        assertEquals(new MarkerOutcome.AlreadyWritten(), end(0, Outcome.ABORT, 1, false), "a copy that was late");
+        assertEquals(new MarkerAppendResult.AlreadyWritten(), end(0, Outcome.ABORT, 1, false), "a copy that was late");
         assertEquals(1, stable(), "the next is still open");
         assertEquals(written(3), end(0, Outcome.COMMIT, 2, false));
         assertEquals(4, stable());
@@ -233,7 +240,7 @@ class PartitionTransactionsTest {
         assertEquals(
                 new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(4))),
                 get(waiting));
-        assertEquals(new MarkerOutcome.NotLeader(), end(1, Outcome.ABORT, 1, true));
+        assertEquals(new MarkerAppendResult.NotLeader(), end(1, Outcome.ABORT, 1, true));
         broker.assign(List.of(SELF), Optional.of(SELF), 6, LogConfig.defaults());
         answer.complete(Optional.empty());
         assertInstanceOf(AppendResult.Appended.class, broker.append());
@@ -251,7 +258,7 @@ class PartitionTransactionsTest {
         assertEquals(2, offset(send(0, 2)));
         assertEquals(0, stable());
         assertEquals(written(4), end(1, Outcome.ABORT, 1, true));
-        assertEquals(new MarkerOutcome.AlreadyWritten(), end(1, Outcome.ABORT, 1, true));
+        assertEquals(new MarkerAppendResult.AlreadyWritten(), end(1, Outcome.ABORT, 1, true));
     }
 
     @Test
@@ -299,7 +306,7 @@ class PartitionTransactionsTest {
         broker.host(LogConfig.builder().importing(true).build());
         assertEquals(new AppendResult.NotAppended(new AppendRefusal.Importing()), get(send(0, 2)));
         assertEquals(written(2), end(1, Outcome.ABORT, 1, true));
-        assertEquals(new MarkerOutcome.AlreadyWritten(), end(2, Outcome.ABORT, 2, true));
+        assertEquals(new MarkerAppendResult.AlreadyWritten(), end(2, Outcome.ABORT, 2, true));
         assertEquals(3, stable());
     }
 }

@@ -9,6 +9,11 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.partition.DeletionResult;
+import io.weirlog.replication.partition.PartitionView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,7 +221,7 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
         controller().elect(TWO);
         await(() -> broker(TWO).view(ID).orElseThrow() instanceof PartitionView.Leading);
         assertEquals(20, appended(TWO).baseOffset().value());
-        brokers.values().forEach(Partitions::close);
+        brokers.values().forEach(ReplicaManager::close);
         brokers.clear();
         reachable.clear();
         for (var id : ALL) {
@@ -252,7 +257,7 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
             appended(ONE);
         }
         awaitSameLogs(ALL, 20);
-        brokers.values().forEach(Partitions::close);
+        brokers.values().forEach(ReplicaManager::close);
         brokers.clear();
         reachable.clear();
         start(ONE);

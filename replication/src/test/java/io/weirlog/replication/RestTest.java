@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.LogConfig;
+import io.weirlog.replication.append.Acks;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -16,7 +16,17 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.HighWatermarkCheckpoint;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,14 +53,14 @@ class SilentDiskTest {
     private Path folder;
 
     private final FailingStorage disks = new FailingStorage();
-    private Partitions partitions;
+    private ReplicaManager partitions;
 
     @BeforeEach
     void open() throws Exception {
-        partitions = new Partitions(
+        partitions = new ReplicaManager(
                 SELF,
                 disks.storage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder.resolve("a")), DataDirectory.of(folder.resolve("b"))),
                         1,
                         1024,

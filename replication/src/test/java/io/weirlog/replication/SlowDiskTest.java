@@ -20,7 +20,16 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.HighWatermarkCheckpoint;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,14 +48,14 @@ class SlowDiskTest {
     private Path folder;
 
     private final FailingStorage disk = new FailingStorage();
-    private Partitions partitions;
+    private ReplicaManager partitions;
 
     @BeforeEach
     void open() throws Exception {
-        partitions = new Partitions(
+        partitions = new ReplicaManager(
                 SELF,
                 disk.storage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         1,
                         1024,

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.LogConfig;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.execution.ReplicationClock;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

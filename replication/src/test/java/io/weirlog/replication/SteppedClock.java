@@ -1,5 +1,6 @@
 package io.weirlog.replication;
 
+import io.weirlog.replication.execution.ReplicationClock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -7,6 +7,8 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.IsrProposal;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionAssignment;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -13,7 +13,16 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.FollowerStreams;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +55,7 @@ abstract class ThreeBrokers {
     Path folder;
 
     final Map<BrokerId, FollowerStreams> reachable = new ConcurrentHashMap<>();
-    final Map<BrokerId, Partitions> brokers = new ConcurrentHashMap<>();
+    final Map<BrokerId, ReplicaManager> brokers = new ConcurrentHashMap<>();
     final Map<BrokerId, LoopTransport> transports = new HashMap<>();
     final FailingStorage disk = new FailingStorage();
     /// Brokers whose disks have no room for what their leaders send.
@@ -85,10 +94,10 @@ abstract class ThreeBrokers {
         transport.repairs = (replica, request) -> reachable.containsKey(replica)
                 ? broker(replica).readForRepair(ID, request)
                 : new RepairAnswer.Unavailable();
-        var broker = new Partitions(
+        var broker = new ReplicaManager(
                 id,
                 disk.storage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                                 List.of(
                                         DataDirectory.of(folder.resolve(id.toString())),
                                         DataDirectory.of(folder.resolve(id + "-second"))),
@@ -114,7 +123,7 @@ abstract class ThreeBrokers {
         return ReplicationClock.SYSTEM;
     }
 
-    private final class Room implements DiskRoom {
+    private final class Room implements DiskSpace {
         private final BrokerId broker;
 
         Room(BrokerId broker) {
@@ -136,7 +145,7 @@ abstract class ThreeBrokers {
         return Objects.requireNonNull(made);
     }
 
-    Partitions broker(BrokerId id) {
+    ReplicaManager broker(BrokerId id) {
         return Objects.requireNonNull(brokers.get(id));
     }
 
@@ -147,7 +156,7 @@ abstract class ThreeBrokers {
     @AfterEach
     void stop() {
         reachable.clear();
-        brokers.values().forEach(Partitions::close);
+        brokers.values().forEach(ReplicaManager::close);
     }
 
     CompletableFuture<AppendResult> append(BrokerId leader, Acks acks) {

@@ -18,8 +18,17 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.partition.Shard;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,11 +130,11 @@ class TickTest {
         }
     }
 
-    private Partitions open() throws Exception {
-        return new Partitions(
+    private ReplicaManager open() throws Exception {
+        return new ReplicaManager(
                 SELF,
                 new FileStorage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         1,
                         1024,
@@ -151,7 +160,7 @@ class TickTest {
     }
 
     /// @param then is run by the shard
-    private void append(Partitions partitions, Runnable then) {
+    private void append(ReplicaManager partitions, Runnable then) {
         var builder = new RecordBatchBuilder(Compression.NONE, 128);
         builder.append(System.currentTimeMillis(), null, new byte[10], List.of());
         partitions.append(

@@ -1,8 +1,8 @@
 package io.weirlog.cli;
 
 import com.google.gson.JsonObject;
-import io.weirlog.metadata.inspect.LogRepair;
 import io.weirlog.metadata.inspect.MetadataFilesException;
+import io.weirlog.metadata.inspect.RaftLogRepair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -36,15 +36,15 @@ final class MetadataRepairCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, MetadataFilesException {
-        var result = LogRepair.repair(directory, dryRun);
+        var result = RaftLogRepair.repair(directory, dryRun);
         output.print(streams.out(), () -> text(result), () -> json(result));
         return ExitCode.OK;
     }
 
-    private String text(LogRepair.Result result) {
+    private String text(RaftLogRepair.Result result) {
         return switch (result) {
-            case LogRepair.Result.Whole() -> "nothing is torn";
-            case LogRepair.Result.Cut(var file, var position, var bytes, var copy) ->
+            case RaftLogRepair.Result.Whole() -> "nothing is torn";
+            case RaftLogRepair.Result.Cut(var file, var position, var bytes, var copy) ->
                 "%s %d bytes at %d of %s%s"
                         .formatted(
                                 dryRun ? "would cut" : "cut",
@@ -55,11 +55,11 @@ final class MetadataRepairCommand implements Callable<Integer> {
         };
     }
 
-    private static JsonObject json(LogRepair.Result result) {
+    private static JsonObject json(RaftLogRepair.Result result) {
         var json = new JsonObject();
         switch (result) {
-            case LogRepair.Result.Whole() -> json.addProperty("torn", false);
-            case LogRepair.Result.Cut(var file, var position, var bytes, var copy) -> {
+            case RaftLogRepair.Result.Whole() -> json.addProperty("torn", false);
+            case RaftLogRepair.Result.Cut(var file, var position, var bytes, var copy) -> {
                 json.addProperty("torn", true);
                 json.addProperty("file", file.toString());
                 json.addProperty("position", position);

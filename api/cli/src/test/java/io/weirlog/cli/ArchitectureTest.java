@@ -83,8 +83,11 @@ class ArchitectureTest {
                 .layer("metadata")
                 .definedBy(
                         "io.weirlog.metadata",
+                        "io.weirlog.metadata.image..",
+                        "io.weirlog.metadata.command..",
                         "io.weirlog.metadata.core..",
                         "io.weirlog.metadata.codec..",
+                        "io.weirlog.metadata.quorum..",
                         "io.weirlog.metadata.ratis..")
                 .layer("metadata files")
                 .definedBy("io.weirlog.metadata.inspect..")
@@ -176,7 +179,8 @@ class ArchitectureTest {
     void theMetadataMachineIsPure() {
         noClasses()
                 .that()
-                .resideInAPackage("io.weirlog.metadata.core..")
+                .resideInAnyPackage(
+                        "io.weirlog.metadata.core..", "io.weirlog.metadata.command..", "io.weirlog.metadata.image..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
@@ -295,7 +299,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage("io.weirlog.replication..")
                 .and()
-                .haveNameNotMatching(".*(ThreadedExecution|ShardThread|Handover|Janitor|SyncGroup|ReplicationClock).*")
+                .haveNameNotMatching("io.weirlog.replication.(execution.*|sync.SyncGroup.*)")
                 .should()
                 .dependOnClassesThat(subtypesOf(Executors.class))
                 .orShould()

@@ -7,7 +7,7 @@ import io.weirlog.metadata.access.HostPattern;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.replication.ReplicaDamage;
+import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.explain.AccessFinding;
 import io.weirlog.server.explain.ClusterFinding;
 import io.weirlog.server.explain.Finding;

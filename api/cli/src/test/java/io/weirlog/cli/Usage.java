@@ -146,7 +146,7 @@ final class Usage {
         }
     }
 
-    private void topicConfig(io.weirlog.metadata.core.ConfigKey key) {
+    private void topicConfig(io.weirlog.metadata.core.TopicConfigKey key) {
         lines.add("topic config " + key.name() + ": default " + key.defaultValue());
         SAMPLES.stream()
                 .filter(sample -> key.type().problem(sample).isEmpty())

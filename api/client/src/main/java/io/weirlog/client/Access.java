@@ -94,7 +94,7 @@ public final class Access {
         do {
             var request = ListUsersRequest.newBuilder().setPageToken(pageToken).build();
             var page = calls.call(AccessServiceGrpc.getListUsersMethod(), request, timeout);
-            page.getUsersList().forEach(user -> users.add(AccessWords.listing(user)));
+            page.getUsersList().forEach(user -> users.add(AccessProtos.listing(user)));
             pageToken = page.getNextPageToken();
         } while (!pageToken.isEmpty());
         return users;
@@ -117,7 +117,7 @@ public final class Access {
                 .build();
         var answer = calls.call(AccessServiceGrpc.getCreateTokenMethod(), request, timeout);
         metadata.saw(answer.getMetadataIndex());
-        return new NewToken(text, AccessWords.listing(answer.getToken()));
+        return new NewToken(text, AccessProtos.listing(answer.getToken()));
     }
 
     private static ByteString sha256(String text) {
@@ -147,7 +147,7 @@ public final class Access {
         do {
             var request = ListTokensRequest.newBuilder().setPageToken(pageToken).build();
             var page = calls.call(AccessServiceGrpc.getListTokensMethod(), request, timeout);
-            page.getTokensList().forEach(token -> tokens.add(AccessWords.listing(token)));
+            page.getTokensList().forEach(token -> tokens.add(AccessProtos.listing(token)));
             pageToken = page.getNextPageToken();
         } while (!pageToken.isEmpty());
         return tokens;
@@ -161,8 +161,8 @@ public final class Access {
     /// @throws WeirlogException `INVALID_RULE`, or `WOULD_LOCK_OUT` without `force`
     public void alterRules(Collection<AccessRule> remove, Collection<AccessRule> add, boolean force) {
         var request = AlterRulesRequest.newBuilder().setForce(force).setRequestId(ToProto.newRequestId());
-        remove.forEach(rule -> request.addRemove(AccessWords.rule(rule)));
-        add.forEach(rule -> request.addAdd(AccessWords.rule(rule)));
+        remove.forEach(rule -> request.addRemove(AccessProtos.rule(rule)));
+        add.forEach(rule -> request.addAdd(AccessProtos.rule(rule)));
         metadata.saw(calls.call(AccessServiceGrpc.getAlterRulesMethod(), request.build(), timeout)
                 .getMetadataIndex());
     }
@@ -174,7 +174,7 @@ public final class Access {
         principal.ifPresent(request::setPrincipal);
         do {
             var page = calls.call(AccessServiceGrpc.getListRulesMethod(), request.build(), timeout);
-            page.getRulesList().forEach(rule -> rules.add(AccessWords.rule(rule)));
+            page.getRulesList().forEach(rule -> rules.add(AccessProtos.rule(rule)));
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
         return rules;
@@ -190,11 +190,11 @@ public final class Access {
         var request = ExplainAccessRequest.newBuilder()
                 .setPrincipal(principal)
                 .setHost(host.orElse(""))
-                .setOperation(AccessWords.operation(operation))
-                .setResourceType(AccessWords.resourceType(type))
+                .setOperation(AccessProtos.operation(operation))
+                .setResourceType(AccessProtos.resourceType(type))
                 .setResource(resource)
                 .build();
-        return AccessWords.explanation(calls.call(AccessServiceGrpc.getExplainAccessMethod(), request, timeout));
+        return AccessProtos.explanation(calls.call(AccessServiceGrpc.getExplainAccessMethod(), request, timeout));
     }
 
     /// Changes some limits of a subject; the others stay.
@@ -204,10 +204,10 @@ public final class Access {
     /// @throws WeirlogException `INVALID_QUOTA`
     public void alterQuota(QuotaSubject subject, Map<QuotaKey, Double> set, Set<QuotaKey> delete) {
         var request = AlterQuotaRequest.newBuilder()
-                .setSubject(AccessWords.subject(subject))
+                .setSubject(AccessProtos.subject(subject))
                 .setRequestId(ToProto.newRequestId());
-        set.forEach((key, limit) -> request.putSetLimits(AccessWords.text(key), limit));
-        delete.forEach(key -> request.addDeleteLimits(AccessWords.text(key)));
+        set.forEach((key, limit) -> request.putSetLimits(AccessProtos.text(key), limit));
+        delete.forEach(key -> request.addDeleteLimits(AccessProtos.text(key)));
         metadata.saw(calls.call(AccessServiceGrpc.getAlterQuotaMethod(), request.build(), timeout)
                 .getMetadataIndex());
     }
@@ -218,7 +218,7 @@ public final class Access {
         do {
             var request = ListQuotasRequest.newBuilder().setPageToken(pageToken).build();
             var page = calls.call(AccessServiceGrpc.getListQuotasMethod(), request, timeout);
-            page.getQuotasList().forEach(quota -> quotas.add(AccessWords.quota(quota)));
+            page.getQuotasList().forEach(quota -> quotas.add(AccessProtos.quota(quota)));
             pageToken = page.getNextPageToken();
         } while (!pageToken.isEmpty());
         return quotas;

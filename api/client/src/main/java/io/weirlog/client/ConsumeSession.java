@@ -22,15 +22,15 @@ import java.util.function.Supplier;
 
 /// A consumer's stream of explicit partitions, which each new stream reads where the one before had stopped. Only
 /// [#interrupt] may come from another thread than the consumer's.
-final class ConsumeSession implements StreamLife.Owner, PartitionReader.Source {
+final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.Source {
     private final ConsumerOptions options;
     private final String clientId;
     private final Runnable onArrival;
-    private final StreamLife life;
+    private final ReconnectingStream life;
     private final CreditWindow credit;
     private final Map<PartitionRef, PartitionReading> readings = new LinkedHashMap<>();
     private final Map<Integer, PartitionReading> byAssignment = new HashMap<>();
-    private final PassingTroubles troubles;
+    private final TransientErrorRetries troubles;
     private final AddedPartitions added;
     /// Partitions that the stream was asked for when it was open already.
     private final Set<PartitionRef> joining = new HashSet<>();
@@ -42,11 +42,11 @@ final class ConsumeSession implements StreamLife.Owner, PartitionReader.Source {
         this.options = options;
         this.clientId = connections.config().clientId();
         this.onArrival = onArrival;
-        this.life = new StreamLife(connections, broker, this);
+        this.life = new ReconnectingStream(connections, broker, this);
         this.credit = new CreditWindow(options.bufferRecords(), options.bufferBytes());
         this.added = new AddedPartitions(options.topics(), new UnaryCalls(connections));
         this.troubles =
-                new PassingTroubles(connections.config().requestTimeout().toNanos());
+                new TransientErrorRetries(connections.config().requestTimeout().toNanos());
     }
 
     /// Goes on from there, in place of where the options say: for the time before the first stream.

@@ -90,8 +90,8 @@ public final class Explain {
                 .setUser(UserSubject.newBuilder()
                         .setPrincipal(principal)
                         .setHost(host.orElse(""))
-                        .setOperation(AccessWords.operation(operation))
-                        .setResourceType(AccessWords.resourceType(type))
+                        .setOperation(AccessProtos.operation(operation))
+                        .setResourceType(AccessProtos.resourceType(type))
                         .setResource(resource)));
     }
 

@@ -72,7 +72,7 @@ final class GroupCommitter {
         if (!begun.isEmpty()) {
             logFailure(commit(begun).whenComplete((nothing, failure) -> {
                 var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause instanceof WeirlogException known && StreamLife.mayPass(known.problem(), 1)) {
+                if (cause instanceof WeirlogException known && ReconnectingStream.mayPass(known.problem(), 1)) {
                     begunFailed = true;
                 }
             }));

@@ -22,18 +22,18 @@ import java.util.Optional;
 
 /// A group member's stream. One that breaks is followed by another that goes on as the same member. Only [#interrupt]
 /// and [#stopWaiting] may come from another thread than the consumer's.
-final class GroupSession implements StreamLife.Owner, PartitionReader.Source {
+final class GroupSession implements ReconnectingStream.Owner, PartitionReader.Source {
     private static final int BATCH_BYTES_MAX = 1024 * 1024;
     /// Where nothing is committed and the options name no other start: no log reaches there, so the broker says so.
     static final long NOWHERE = Long.MAX_VALUE;
 
     private final GroupOptions options;
     private final UnaryCalls calls;
-    private final StreamLife life;
+    private final ReconnectingStream life;
     private final CreditWindow credit;
     private final GroupAssignments assignments = new GroupAssignments();
     private final GroupCommits commits;
-    private final PassingTroubles troubles;
+    private final TransientErrorRetries troubles;
     private String memberId = "";
     /// The newest in which partitions came.
     private int memberEpoch;
@@ -46,10 +46,10 @@ final class GroupSession implements StreamLife.Owner, PartitionReader.Source {
         this.calls = calls;
         var connections = calls.connections();
         var timeout = connections.config().requestTimeout();
-        this.life = new StreamLife(connections, connections::any, this);
+        this.life = new ReconnectingStream(connections, connections::any, this);
         this.credit = new CreditWindow(options.bufferRecords(), options.bufferBytes());
         this.commits = new GroupCommits(life::send, timeout);
-        this.troubles = new PassingTroubles(timeout.toNanos());
+        this.troubles = new TransientErrorRetries(timeout.toNanos());
     }
 
     @Override
@@ -208,7 +208,7 @@ final class GroupSession implements StreamLife.Owner, PartitionReader.Source {
 
     @Override
     public boolean leavesAtOnce(Draining draining) {
-        var graceNanos = StreamLife.nanos(draining.getGrace());
+        var graceNanos = ReconnectingStream.nanos(draining.getGrace());
         if (graceNanos > 0) {
             assignments.leave(System.nanoTime() + graceNanos);
         }

@@ -33,7 +33,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     private final GroupResets resets;
     private final GroupCommitter committer;
     private final java.util.function.Consumer<Consumer> onClosed;
-    private final Answers answers = new Answers("weirlog-commits");
+    private final CompletionThread answers = new CompletionThread("weirlog-commits");
     /// Thrown by the next poll: this one had records to return.
     private @Nullable WeirlogException failure;
 

@@ -3,8 +3,8 @@ package io.weirlog.kafka;
 import static io.weirlog.metadata.access.Operation.DESCRIBE;
 import static io.weirlog.metadata.access.ResourceType.TOPIC;
 
-import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.core.TopicNames;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

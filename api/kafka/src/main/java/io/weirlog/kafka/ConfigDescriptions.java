@@ -1,8 +1,8 @@
 package io.weirlog.kafka;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.metadata.BrokerImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.TopicLookup;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.weirlog.kafka;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.group.LocalGroups;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.group.core.GroupId;

@@ -3,7 +3,7 @@ package io.weirlog.kafka;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.consume.IsolationLevel;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 record Fetched(PartitionData answer, Optional<LogSlice> slice, Optional<More> more) implements AutoCloseable {
     /// Once there is something to read beyond `end`.
     record More(TopicPartition id, Offset end, IsolationLevel isolation) {
-        Partitions.Watch watch(Partitions partitions, Runnable wake) {
+        ReplicaManager.Watch watch(ReplicaManager partitions, Runnable wake) {
             return switch (isolation) {
                 case READ_UNCOMMITTED -> partitions.watch(id, end, wake);
                 case READ_COMMITTED -> partitions.watchStable(id, end, wake);

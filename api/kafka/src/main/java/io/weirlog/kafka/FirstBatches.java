@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.produce.BatchOutcome;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;

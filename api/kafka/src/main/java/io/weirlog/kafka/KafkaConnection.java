@@ -12,8 +12,8 @@ import io.weirlog.kafka.Exchange.Outcome;
 import io.weirlog.kafka.ServedApi.Course;
 import io.weirlog.kafka.Turns.Turn;
 import io.weirlog.log.DamagedLogException;
-import io.weirlog.replication.Handover;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.CallerRunsExecutor;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.tls.TlsFailure;
 import java.io.IOException;
@@ -97,7 +97,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         changedNanos = clock.nanoTime();
         frames.add((ByteBuf) read);
         // Appends do what they can on this thread, once all that has come is with its partitions.
-        Handover.within(() -> proceed(context));
+        CallerRunsExecutor.within(() -> proceed(context));
     }
 
     /// Begins what can begin now.

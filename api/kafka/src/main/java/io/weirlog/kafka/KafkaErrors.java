@@ -1,9 +1,9 @@
 package io.weirlog.kafka;
 
 import io.grpc.Status;
-import io.weirlog.log.BatchVerdict;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.log.BatchCheckResult;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.consume.ReadRefusal;
 import io.weirlog.server.produce.BatchRefusal;
 import io.weirlog.v1.ErrorReason;
@@ -122,7 +122,7 @@ final class KafkaErrors {
         };
     }
 
-    private static Errors of(BatchVerdict.Reason reason) {
+    private static Errors of(BatchCheckResult.Reason reason) {
         return switch (reason) {
             case WRONG_CRC, WRONG_LENGTH -> Errors.CORRUPT_MESSAGE;
             case BATCH_TOO_LARGE, DECOMPRESSED_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;

@@ -1,8 +1,8 @@
 package io.weirlog.kafka;
 
-import io.weirlog.metadata.core.ConfigKey;
-import io.weirlog.metadata.core.ConfigType;
 import io.weirlog.metadata.core.LenientConfigs;
+import io.weirlog.metadata.core.TopicConfigKey;
+import io.weirlog.metadata.core.TopicConfigType;
 import io.weirlog.metadata.core.TopicConfigs;
 import java.util.List;
 import java.util.Locale;
@@ -28,12 +28,12 @@ public final class KafkaTopicConfigs {
     private KafkaTopicConfigs() {}
 
     /// The config of that name, with or without an effect.
-    public static Optional<ConfigKey> find(String name) {
+    public static Optional<TopicConfigKey> find(String name) {
         return Optional.ofNullable(TopicConfigs.keys().get(name))
                 .or(() -> Optional.ofNullable(LenientConfigs.withoutEffect().get(name)));
     }
 
-    static Stream<ConfigKey> all() {
+    static Stream<TopicConfigKey> all() {
         return Stream.concat(TopicConfigs.keys().values().stream(), LenientConfigs.withoutEffect().values().stream());
     }
 
@@ -82,7 +82,7 @@ public final class KafkaTopicConfigs {
     }
 
     /// Kafka also accepts `True`, and spaces around a value.
-    private static String plain(ConfigKey key, String value) {
+    private static String plain(TopicConfigKey key, String value) {
         var text = value.strip();
         return type(key) == DescribeConfigsResponse.ConfigType.BOOLEAN ? text.toLowerCase(Locale.ROOT) : text;
     }
@@ -96,7 +96,7 @@ public final class KafkaTopicConfigs {
                 .toList();
     }
 
-    private static DescribeConfigsResourceResult describe(ConfigKey key, Map<String, String> stored) {
+    private static DescribeConfigsResourceResult describe(TopicConfigKey key, Map<String, String> stored) {
         var name = key.name();
         var defaultName = KafkaBrokerConfigs.defaultName(name);
         var synonyms = Stream.of(
@@ -123,17 +123,17 @@ public final class KafkaTopicConfigs {
         return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
     }
 
-    static DescribeConfigsResponse.ConfigType type(ConfigKey key) {
+    static DescribeConfigsResponse.ConfigType type(TopicConfigKey key) {
         return switch (key.type()) {
-            case ConfigType.Whole(var _, var max) ->
+            case TopicConfigType.Whole(var _, var max) ->
                 max <= Integer.MAX_VALUE
                         ? DescribeConfigsResponse.ConfigType.INT
                         : DescribeConfigsResponse.ConfigType.LONG;
-            case ConfigType.Fraction _ -> DescribeConfigsResponse.ConfigType.DOUBLE;
-            case ConfigType.Flag() -> DescribeConfigsResponse.ConfigType.BOOLEAN;
-            case ConfigType.OneOf _ when key.name().equals(TIERED) -> DescribeConfigsResponse.ConfigType.BOOLEAN;
-            case ConfigType.OneOf _ -> DescribeConfigsResponse.ConfigType.STRING;
-            case ConfigType.SomeOf _, ConfigType.Replicas _ -> DescribeConfigsResponse.ConfigType.LIST;
+            case TopicConfigType.Fraction _ -> DescribeConfigsResponse.ConfigType.DOUBLE;
+            case TopicConfigType.Flag() -> DescribeConfigsResponse.ConfigType.BOOLEAN;
+            case TopicConfigType.OneOf _ when key.name().equals(TIERED) -> DescribeConfigsResponse.ConfigType.BOOLEAN;
+            case TopicConfigType.OneOf _ -> DescribeConfigsResponse.ConfigType.STRING;
+            case TopicConfigType.SomeOf _, TopicConfigType.Replicas _ -> DescribeConfigsResponse.ConfigType.LIST;
         };
     }
 }

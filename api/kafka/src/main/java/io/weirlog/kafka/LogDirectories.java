@@ -3,8 +3,8 @@ package io.weirlog.kafka;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.request.TopicLookup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,9 +27,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// Describes the data directories of this broker and the partitions in them.
 final class LogDirectories {
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
 
-    LogDirectories(TopicLookup topics, Partitions partitions) {
+    LogDirectories(TopicLookup topics, ReplicaManager partitions) {
         this.topics = topics;
         this.partitions = partitions;
     }

@@ -3,7 +3,7 @@ package io.weirlog.kafka;
 import io.weirlog.kafka.SaslExchange.MalformedLoginException;
 import io.weirlog.kafka.SaslExchange.Proof;
 import io.weirlog.metadata.access.AccessImage;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;

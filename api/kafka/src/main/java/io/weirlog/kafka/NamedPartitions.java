@@ -2,8 +2,8 @@ package io.weirlog.kafka;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.request.TopicLookup;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -12,9 +12,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// The partitions that clients name, as this broker knows them.
 final class NamedPartitions {
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
 
-    NamedPartitions(TopicLookup topics, Partitions partitions) {
+    NamedPartitions(TopicLookup topics, ReplicaManager partitions) {
         this.topics = topics;
         this.partitions = partitions;
     }

@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;

@@ -5,7 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.consume.IsolationLevel;
 import io.weirlog.server.consume.PartitionRead;
 import io.weirlog.server.consume.PartitionReads;

@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.AlterReassignmentsRequest;

@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ final class PendingFetch {
     /// @param partitions tell when there is more to read
     /// @param executor for reads, which may wait for a disk
     /// @param oneDisk whether all partitions lie in one data directory
-    record Means(Partitions partitions, Executor executor, ScheduledExecutorService timers, boolean oneDisk) {}
+    record Means(ReplicaManager partitions, Executor executor, ScheduledExecutorService timers, boolean oneDisk) {}
 
     /// @param bytesMax the most that the node answers with
     PendingFetch(
@@ -140,7 +140,7 @@ final class PendingFetch {
         var reader = inPlace ? context.connection().thread() : means.executor();
         var _ = next.thenRunAsync(
                         () -> {
-                            watches.forEach(Partitions.Watch::close);
+                            watches.forEach(ReplicaManager.Watch::close);
                             attempt();
                         },
                         reader)

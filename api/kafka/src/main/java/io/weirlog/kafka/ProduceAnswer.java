@@ -1,12 +1,12 @@
 package io.weirlog.kafka;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.BatchVerdict;
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.record.TimestampType;
-import io.weirlog.replication.Acks;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.produce.BatchOutcome;
 import io.weirlog.server.produce.BatchRefusal;
 import io.weirlog.server.request.ClientIdentity;
@@ -145,7 +145,8 @@ final class ProduceAnswer {
 
         private void refused(BatchRefusal refusal) {
             failed(KafkaErrors.of(refusal));
-            if (refusal instanceof BatchRefusal.InvalidBatch(BatchVerdict.Invalid(var _, var message, var records))) {
+            if (refusal
+                    instanceof BatchRefusal.InvalidBatch(BatchCheckResult.Invalid(var _, var message, var records))) {
                 invalid.report(client, topic, id.partition(), message);
                 // Clients tell the application of each record by itself.
                 response.setErrorMessage(message)

@@ -1,13 +1,13 @@
 package io.weirlog.kafka;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.Acks;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigOrigin;
 import io.weirlog.server.config.NodeConfig;

@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
 import io.weirlog.log.ProducerTable;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +19,9 @@ final class ProducerDescriptions {
     private static final int NONE = -1;
 
     private final NamedPartitions named;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
 
-    ProducerDescriptions(NamedPartitions named, Partitions partitions) {
+    ProducerDescriptions(NamedPartitions named, ReplicaManager partitions) {
         this.named = named;
         this.partitions = partitions;
     }

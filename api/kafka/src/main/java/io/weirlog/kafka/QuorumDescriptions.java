@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
 import com.google.protobuf.util.Durations;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.Controller;

@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
 import io.netty.channel.ChannelHandlerContext;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;
 import java.time.Duration;

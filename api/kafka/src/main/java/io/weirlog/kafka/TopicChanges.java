@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.CreatePartitionsRequest;

@@ -1,8 +1,8 @@
 package io.weirlog.kafka;
 
-import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.request.TopicLookup;
 import java.util.Collection;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.weirlog.kafka;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.TopicLookup;
 import java.util.List;

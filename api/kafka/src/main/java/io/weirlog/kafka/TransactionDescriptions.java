@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.group.core.TopicPattern;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.server.transaction.core.Phase;

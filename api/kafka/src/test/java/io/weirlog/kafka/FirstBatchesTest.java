@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Durability;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.produce.BatchOutcome;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;

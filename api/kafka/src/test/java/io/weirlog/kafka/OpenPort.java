@@ -8,7 +8,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.access.AccessImage;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.Broker;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;

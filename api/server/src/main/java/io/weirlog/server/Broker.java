@@ -5,12 +5,12 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataEvent;
-import io.weirlog.replication.PartitionAssignment;
-import io.weirlog.replication.Partitions;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.partition.PartitionAssignment;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public final class Broker implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
     private final BrokerId self;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final TopicSettings settings;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition applied = lock.newCondition();
@@ -59,11 +59,11 @@ public final class Broker implements MetadataListener {
     private long appliedIndex = NOTHING_YET;
 
     /// @param producerExpiration `producer.id.expiration.ms`
-    public Broker(BrokerId self, Partitions partitions, Duration producerExpiration) {
+    public Broker(BrokerId self, ReplicaManager partitions, Duration producerExpiration) {
         this(self, partitions, new TopicSettings(producerExpiration));
     }
 
-    public Broker(BrokerId self, Partitions partitions, TopicSettings settings) {
+    public Broker(BrokerId self, ReplicaManager partitions, TopicSettings settings) {
         this.self = self;
         this.partitions = partitions;
         this.settings = settings;

@@ -3,7 +3,7 @@ package io.weirlog.server;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.weirlog.replication.DiskRoom;
+import io.weirlog.replication.directory.DiskSpace;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// its leaders' costs only the replicas on it.
 ///
 /// The disks are looked at every [#MEASURE_MILLIS]: what arrives meanwhile may go into the reserve.
-public final class DiskReserve implements DiskRoom, AutoCloseable {
+public final class DiskReserve implements DiskSpace, AutoCloseable {
     /// What the machine's own disks have left for this process.
     public static final ToLongFunction<Path> DISKS = folder -> folder.toFile().getUsableSpace();
 

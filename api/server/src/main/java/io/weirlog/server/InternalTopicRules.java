@@ -1,14 +1,14 @@
 package io.weirlog.server;
 
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataCommand;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.ReplicaMove;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.ReassignmentPlan;
-import io.weirlog.metadata.core.ReplicaMove;
-import io.weirlog.metadata.core.RequestId;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.metadata.core.TopicRef;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.weirlog.server;
 
 import io.weirlog.common.TopicId;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.TopicTraffic.Totals;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,7 +18,7 @@ public final class TopicRates implements AutoCloseable {
     private static final int SAMPLE_SECONDS = 5;
     private static final int SAMPLES_MAX = WINDOW_SECONDS / SAMPLE_SECONDS;
 
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final ScheduledFuture<?> sampling;
     /// The oldest first.
     private final Deque<Sample> samples = new ArrayDeque<>();
@@ -29,7 +29,7 @@ public final class TopicRates implements AutoCloseable {
     public record Rates(double recordsWritten, double bytesWritten, double bytesRead) {}
 
     /// @param timers for short tasks
-    public TopicRates(Partitions partitions, ScheduledExecutorService timers) {
+    public TopicRates(ReplicaManager partitions, ScheduledExecutorService timers) {
         this.partitions = partitions;
         sample();
         sampling = timers.scheduleWithFixedDelay(this::sample, SAMPLE_SECONDS, SAMPLE_SECONDS, TimeUnit.SECONDS);

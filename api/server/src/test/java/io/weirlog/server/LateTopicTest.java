@@ -10,17 +10,17 @@ import io.weirlog.common.TopicId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.LocalFeed;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.replication.DataDirectory;
-import io.weirlog.replication.IsrController;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.PartitionsConfig;
-import io.weirlog.replication.ReplicationClock;
-import io.weirlog.replication.SyncConfig;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.consume.ConsumerApi;
 import io.weirlog.server.consume.GroupPort;
@@ -120,11 +120,11 @@ class LateTopicTest {
         feed.publish(metadata, List.of(created));
     }
 
-    private Partitions partitions() throws Exception {
-        return new Partitions(
+    private ReplicaManager partitions() throws Exception {
+        return new ReplicaManager(
                 SELF,
                 new FileStorage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         1,
                         1024,

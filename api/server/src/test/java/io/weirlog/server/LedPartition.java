@@ -13,24 +13,24 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.LocalFeed;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.Acks;
-import io.weirlog.replication.AppendCommand;
-import io.weirlog.replication.AppendResult;
-import io.weirlog.replication.DataDirectory;
-import io.weirlog.replication.IsrController;
-import io.weirlog.replication.PartitionAssignment;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.PartitionsConfig;
-import io.weirlog.replication.ReplicationClock;
-import io.weirlog.replication.SyncConfig;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.Parts;
 import io.weirlog.server.produce.BatchAppends;
@@ -62,7 +62,7 @@ public final class LedPartition implements AutoCloseable {
     private final LocalFeed feed = new LocalFeed();
     private final Path folder;
     private final Parts parts = new Parts();
-    public final Partitions partitions;
+    public final ReplicaManager partitions;
     public final TopicSettings settings = new TopicSettings(Duration.ofDays(1));
     public final TopicLookup topics = new TopicLookup(feed, SELF, CompletableFuture::new, Runnable::run);
 
@@ -77,10 +77,10 @@ public final class LedPartition implements AutoCloseable {
         var image = new PartitionImage(0, inSync, inSync, Optional.of(SELF), epoch, 1);
         feed.reset(MetadataState.EMPTY.evolve(
                 new MetadataEvent.TopicCreated(new TopicImage(TOPIC, ID.topicId(), List.of(image), Map.of()))));
-        partitions = new Partitions(
+        partitions = new ReplicaManager(
                 SELF,
                 new FileStorage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         1,
                         1024,

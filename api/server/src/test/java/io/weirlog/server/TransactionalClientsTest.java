@@ -15,7 +15,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.log.TransactionMarker;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.replication.MarkerOutcome;
+import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.consume.ConsumerApi;
 import io.weirlog.server.produce.OpenTransactions;
@@ -165,7 +165,7 @@ class TransactionalClientsTest {
         var marker = new TransactionMarker(PRODUCER, (short) number, outcome, number);
         var written = led.partitions.appendMarker(
                 LedPartition.ID, marker, true, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
-        assertInstanceOf(MarkerOutcome.Written.class, written.get(20, TimeUnit.SECONDS));
+        assertInstanceOf(MarkerAppendResult.Written.class, written.get(20, TimeUnit.SECONDS));
     }
 
     private FetchedPartition fetch(Isolation isolation, RecordForm form, long waitSeconds) {

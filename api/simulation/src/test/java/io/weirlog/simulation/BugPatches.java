@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 final class BugPatches {
     private static final String LIVENESS = "io.weirlog.metadata.controller.BrokerLiveness";
     private static final String LATE_REPLICAS = "io.weirlog.metadata.controller.LateReplicas";
-    private static final String LEADER_ROLE = "io.weirlog.replication.LeaderRole";
-    private static final String FOLLOWER_ROLE = "io.weirlog.replication.FollowerRole";
+    private static final String LEADER_ROLE = "io.weirlog.replication.partition.LeaderRole";
+    private static final String FOLLOWER_ROLE = "io.weirlog.replication.partition.FollowerRole";
 
     /// Roles in which one of many bugs may be put back.
     private static final List<Replacement> ROLES = List.of(
@@ -94,12 +94,13 @@ final class BugPatches {
                         "io.weirlog.server.replication.MetadataIsrController", "isCertainlyNotApplied", true));
             case REPEATED_BATCH_TAKEN_FOR_SAFE ->
                 List.of(new Patch.Redirect(
-                        "io.weirlog.replication.LeaderAppends",
+                        "io.weirlog.replication.partition.LeaderAppends",
                         "answerRepeated",
                         "await",
-                        "io.weirlog.replication.OldBehaviour",
+                        "io.weirlog.replication.partition.OldBehaviour",
                         "answerAtOnce"));
-            case SHORT_LOG_TRUSTED -> List.of(new Patch.Returns("io.weirlog.replication.Shortfall", "mayServe", true));
+            case SHORT_LOG_TRUSTED ->
+                List.of(new Patch.Returns("io.weirlog.replication.partition.ShortLog", "mayServe", true));
             case OLDER_DIRECTORY_TRUSTED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.GenerationRules", "hasOlderCopy", false));
             case SNAPSHOT_TAKES_NOTHING_AWAY -> List.of(new Patch.Skip("io.weirlog.server.Broker", "letGo"));
@@ -110,12 +111,13 @@ final class BugPatches {
                         former(LIVENESS, "registrationBarrier", "isIn", "isInNoLevel"),
                         former(LIVENESS, "tick", "isIn", "isInNoLevel"));
             case UNLIMITED_MOVES_STAND_STILL ->
-                List.of(former("io.weirlog.replication.Partitions", "<init>", "isPresent", "isThrottled"));
+                List.of(former("io.weirlog.replication.ReplicaManager", "<init>", "isPresent", "isThrottled"));
             case TOPICS_OF_OLD_INDEX ->
                 List.of(former("io.weirlog.server.group.GroupKind", "follow", "at", "asTheyWere"));
             case READS_JUDGED_BY_OLD_WATERMARK ->
                 List.of(former("io.weirlog.server.consume.PartitionReads", "readLeader", "comingEnd", "watermark"));
-            case DAMAGE_NOT_REPAIRED -> List.of(new Patch.Skip("io.weirlog.replication.Repairs", "reported"));
+            case DAMAGE_NOT_REPAIRED ->
+                List.of(new Patch.Skip("io.weirlog.replication.partition.RepairManager", "reported"));
             case LEADERSHIP_NOT_PROVED -> List.of(former(LEADER_ROLE, "confirm", "add", "confirmAtOnce"));
             case HUNG_LEADER_STAYS -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", false));
             case HUNG_REPLICA_REJOINS -> List.of(new Patch.Skip("io.weirlog.server.Broker", "bar"));

@@ -1,12 +1,12 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.core.ElectionReason;
-import io.weirlog.metadata.core.IsrChange;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.IsrChange;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.core.Bug;
 import java.util.ArrayList;
 import java.util.List;

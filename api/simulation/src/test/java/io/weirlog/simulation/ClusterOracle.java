@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.ProducerTable;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

@@ -3,7 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.image.PartitionImage;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

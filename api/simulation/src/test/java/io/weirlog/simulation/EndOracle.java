@@ -4,7 +4,7 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.ClusterOracle.Violation;
 import io.weirlog.simulation.LogContent.Entry;
 import io.weirlog.simulation.ReplicaOracle.Copy;

@@ -2,7 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.Offset;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.group.core.EndedTransaction;
 import io.weirlog.server.group.core.Topics;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.PartitionImage;
 import java.util.Arrays;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,12 +3,12 @@ package io.weirlog.simulation;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.LateReplicas;
-import io.weirlog.metadata.core.MetadataCommand;
 import java.util.List;
 
 /// The active controller: the product's judgement of the brokers, by their heartbeats.

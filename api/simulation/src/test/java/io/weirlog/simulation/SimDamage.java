@@ -4,7 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.StoredLog;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

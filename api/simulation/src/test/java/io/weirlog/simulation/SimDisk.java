@@ -1,6 +1,6 @@
 package io.weirlog.simulation;
 
-import io.weirlog.replication.DiskWatch;
+import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.server.Broker;
 import io.weirlog.server.internal.LateDisks;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.weirlog.simulation;
 
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogCleaner;
-import io.weirlog.replication.Execution;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.Execution;
+import io.weirlog.replication.execution.ReplicationClock;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

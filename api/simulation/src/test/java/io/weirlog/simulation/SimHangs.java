@@ -2,8 +2,8 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;

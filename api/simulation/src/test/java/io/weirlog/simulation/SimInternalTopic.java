@@ -2,9 +2,9 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.core.MetadataCommand;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
 import java.util.Map;
 import java.util.Optional;
 

@@ -5,16 +5,16 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.metadata.core.RequestId;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.Broker;
 import io.weirlog.server.consume.ReadPort;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
@@ -60,7 +60,7 @@ final class SimLife {
     private final @Nullable PartitionView[] lookedAt;
     private final long[] endsSeen;
     private final MetadataIsrController isrController;
-    private @Nullable Partitions partitions;
+    private @Nullable ReplicaManager partitions;
     private @Nullable Broker broker;
     private @Nullable ReadPort reads;
     private @Nullable CoordinatorPort coordinators;
@@ -105,7 +105,7 @@ final class SimLife {
         return hangs;
     }
 
-    Partitions partitions() {
+    ReplicaManager partitions() {
         return Objects.requireNonNull(partitions);
     }
 
@@ -232,7 +232,7 @@ final class SimLife {
         var clock = clock();
         here(() -> {
             try {
-                partitions = new Partitions(
+                partitions = new ReplicaManager(
                         id(),
                         disk,
                         node.partitionsConfig(),

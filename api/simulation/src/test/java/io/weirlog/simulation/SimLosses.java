@@ -8,8 +8,8 @@ import io.weirlog.log.StoredLog;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.StoredFolder;
+import io.weirlog.replication.directory.StoredDirectory;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.SimPlan.Loss;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -154,7 +154,7 @@ final class SimLosses {
         var node = copy.node();
         var recorded = cluster.metadata.latest().generations(node.id());
         for (var i = 0; i < node.folders().size(); i++) {
-            var generation = new StoredFolder(copy.disk(), node.folders().get(i)).generation();
+            var generation = new StoredDirectory(copy.disk(), node.folders().get(i)).generation();
             if (generation < recorded.getOrDefault(node.directories().get(i), 0L)) {
                 cluster.wiped();
                 node.putBack(copy.disk());
@@ -173,7 +173,7 @@ final class SimLosses {
         var candidates = watched.isEmpty() || random.nextInt(4) == 0 ? copy.replicas() : watched;
         var replica = candidates.get(random.nextInt(candidates.size()));
         var directory = replica.directory();
-        var saved = new StoredFolder(disk, replica.folder()).savedWatermark(replica.id());
+        var saved = new StoredDirectory(disk, replica.folder()).savedWatermark(replica.id());
         if (saved.isEmpty() || !disk.exists(directory)) {
             return Optional.empty();
         }

@@ -3,7 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker;
 import io.weirlog.log.TransactionMarker.Outcome;
-import io.weirlog.replication.MarkerOutcome;
+import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.transaction.TransactionPort;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,14 +57,14 @@ final class SimMarkers {
             note(marker);
             var to = cluster.node(leader.value());
             var sent = new Sent(partition, marker, rises);
-            var answer = new CompletableFuture<MarkerOutcome>();
+            var answer = new CompletableFuture<MarkerAppendResult>();
             send(from, to, sent, 0, answer::complete);
             if (random.nextInt(8) == 0) {
                 send(from, to, sent, 500_000 + random.nextInt(8_000_000), _ -> world.count("late copy of a marker"));
             }
             world.after(ANSWER_MICROS_MAX, () -> {
                 if (!answer.isDone()) {
-                    from.here(() -> answer.complete(new MarkerOutcome.Unknown()));
+                    from.here(() -> answer.complete(new MarkerAppendResult.Unknown()));
                 }
             });
             return answer;
@@ -82,7 +82,7 @@ final class SimMarkers {
                 before == null || before == marker.outcome(), "P5: the end of %s was %s, now %s", key, before, marker);
     }
 
-    private void send(SimLife from, SimNode to, Sent sent, long lateMicros, Consumer<MarkerOutcome> answer) {
+    private void send(SimLife from, SimNode to, Sent sent, long lateMicros, Consumer<MarkerAppendResult> answer) {
         var answerIsLost = random.nextInt(15) == 0;
         world.after(lateMicros + cluster.network.delay(), () -> {
             if (cluster.network.isCut(from.number(), to.number())) {
@@ -104,8 +104,8 @@ final class SimMarkers {
         });
     }
 
-    private void noteAnswer(SimLife life, Sent sent, MarkerOutcome outcome) {
-        if (outcome instanceof MarkerOutcome.AlreadyWritten && isForGroups(sent)) {
+    private void noteAnswer(SimLife life, Sent sent, MarkerAppendResult outcome) {
+        if (outcome instanceof MarkerAppendResult.AlreadyWritten && isForGroups(sent)) {
             var marker = sent.marker();
             groupsEnds.add(new GroupsEnd(sent.partition(), marker.producerId(), marker.coordinatorEpoch()));
         }
@@ -119,13 +119,13 @@ final class SimMarkers {
     }
 
     /// Not the product's own judgement, which a known bug replaces.
-    private static boolean isFinal(MarkerOutcome outcome) {
+    private static boolean isFinal(MarkerAppendResult outcome) {
         return switch (outcome) {
-            case MarkerOutcome.Written _,
-                    MarkerOutcome.AlreadyWritten _,
-                    MarkerOutcome.Late _,
-                    MarkerOutcome.CoordinatorFenced _ -> true;
-            case MarkerOutcome.NotLeader _, MarkerOutcome.Unknown _, MarkerOutcome.Failed _ -> false;
+            case MarkerAppendResult.Written _,
+                    MarkerAppendResult.AlreadyWritten _,
+                    MarkerAppendResult.Late _,
+                    MarkerAppendResult.CoordinatorFenced _ -> true;
+            case MarkerAppendResult.NotLeader _, MarkerAppendResult.Unknown _, MarkerAppendResult.Failed _ -> false;
         };
     }
 
@@ -133,7 +133,7 @@ final class SimMarkers {
         return !cluster.partitionIds().contains(sent.partition());
     }
 
-    private CompletableFuture<MarkerOutcome> take(SimLife life, Sent sent) {
+    private CompletableFuture<MarkerAppendResult> take(SimLife life, Sent sent) {
         return isForGroups(sent)
                 ? life.coordinators().end(sent.partition(), sent.marker())
                 : life.partitions()

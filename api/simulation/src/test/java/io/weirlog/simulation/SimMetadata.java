@@ -1,11 +1,11 @@
 package io.weirlog.simulation;
 
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
-import io.weirlog.metadata.core.MetadataReply;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.core.RequestId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

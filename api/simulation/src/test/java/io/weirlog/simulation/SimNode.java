@@ -6,10 +6,10 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
-import io.weirlog.replication.DataDirectory;
-import io.weirlog.replication.DiskRoom;
-import io.weirlog.replication.PartitionsConfig;
-import io.weirlog.replication.SyncConfig;
+import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.replication.sync.SyncConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -167,8 +167,8 @@ final class SimNode {
         formerEpoch = setUp;
     }
 
-    PartitionsConfig partitionsConfig() {
-        return new PartitionsConfig(
+    ReplicaManagerConfig partitionsConfig() {
+        return new ReplicaManagerConfig(
                 folders.stream().map(DataDirectory::of).toList(),
                 1 + number % 2,
                 256,
@@ -180,7 +180,7 @@ final class SimNode {
                 Duration.ofSeconds(1),
                 new CleanerConfig(1, 1 << 16, OptionalLong.empty(), Duration.ofMillis(700)),
                 number % 3 == 0 ? OptionalLong.empty() : OptionalLong.of(10_000_000),
-                new DiskRoom() {
+                new DiskSpace() {
                     @Override
                     public boolean mayFollow(Path directory) {
                         return !diskIsFull;

@@ -2,7 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.consume.IsolationLevel;
 import io.weirlog.server.consume.ReadPort;
 import io.weirlog.v1.ErrorReason;

@@ -2,7 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import java.util.Optional;
 import java.util.stream.IntStream;
 

@@ -10,7 +10,7 @@ import io.weirlog.log.fault.Operation;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

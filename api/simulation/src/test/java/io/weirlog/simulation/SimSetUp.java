@@ -1,11 +1,11 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.FeatureRange;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import java.util.List;
 import java.util.Optional;

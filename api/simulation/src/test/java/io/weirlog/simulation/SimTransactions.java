@@ -5,7 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;

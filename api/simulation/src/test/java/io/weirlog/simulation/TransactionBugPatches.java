@@ -5,7 +5,7 @@ import java.util.List;
 
 /// Where in the product known bugs of transactions are put back.
 final class TransactionBugPatches {
-    private static final String LEADER_TRANSACTIONS = "io.weirlog.replication.LeaderTransactions";
+    private static final String LEADER_TRANSACTIONS = "io.weirlog.replication.append.LeaderTransactions";
     private static final String TRANSACTIONAL_OFFSETS = "io.weirlog.server.group.core.TransactionalOffsets";
     private static final String PRODUCERS = "io.weirlog.server.transaction.core.Producers";
 

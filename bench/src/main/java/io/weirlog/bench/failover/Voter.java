@@ -2,13 +2,13 @@ package io.weirlog.bench.failover;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.MetadataQuorum;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumRole;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.RequestId;
-import io.weirlog.metadata.core.TopicRef;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.quorum.MetadataQuorum;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.UUID;

@@ -2,7 +2,7 @@ package io.weirlog.bench.log;
 
 import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.log.CleaningOutcome;
+import io.weirlog.log.CleaningResult;
 import io.weirlog.log.CompactionMemory;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.OwnerThread;
@@ -47,7 +47,7 @@ final class WeirlogCompaction implements CompactionBenchmark.Compacted {
         var memory = new CompactionMemory(CompactionBenchmark.KEYS_MEMORY_BYTES, LOAD_FACTOR, 1, 2);
         var outcome = log.compaction()
                 .clean(OwnerThread.Step::run, memory, bytes -> {}, log.logEndOffset(), System.currentTimeMillis());
-        if (!(outcome instanceof CleaningOutcome.Cleaned cleaned)
+        if (!(outcome instanceof CleaningResult.Cleaned cleaned)
                 || !cleaned.firstDirtyOffset().equals(log.logEndOffset())) {
             throw new IOException("not all was cleaned: " + outcome);
         }

@@ -5,9 +5,9 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.BatchValidator;
-import io.weirlog.log.BatchVerdict;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.PartitionIdentity;
@@ -49,7 +49,7 @@ final class WeirlogLog implements Contender {
         var nowMillis = System.currentTimeMillis();
         if (validating
                 && !(BatchValidator.validate(batch, limits, TimestampBounds.of(CONFIG, nowMillis))
-                        instanceof BatchVerdict.Valid)) {
+                        instanceof BatchCheckResult.Valid)) {
             throw new IOException("not valid");
         }
         waiting.add(batch);

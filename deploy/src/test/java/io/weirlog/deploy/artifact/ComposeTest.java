@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.weirlog.deploy.Repository;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
 import java.nio.file.Files;

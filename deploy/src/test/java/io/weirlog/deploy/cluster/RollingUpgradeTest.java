@@ -17,7 +17,7 @@ import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.history.Entry;
 import io.weirlog.deploy.history.HistoryChecker;
-import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.image.FeatureRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.ScramMechanism;
-import io.weirlog.metadata.core.AccessRequest;
+import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.storage.v1.AccessChangedEventRecord;
 import io.weirlog.storage.v1.AccessExpected;
 import io.weirlog.storage.v1.AccessRuleRecord;

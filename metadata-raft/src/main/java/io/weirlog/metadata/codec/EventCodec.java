@@ -1,10 +1,10 @@
 package io.weirlog.metadata.codec;
 
 import io.weirlog.common.InvariantViolation;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.core.Election;
-import io.weirlog.metadata.core.ElectionReason;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.Election;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.storage.v1.BrokerUnregisteredEventRecord;
 import io.weirlog.storage.v1.ControllerUnregisteredEventRecord;
 import io.weirlog.storage.v1.ElectionRecord;

@@ -1,9 +1,9 @@
 package io.weirlog.metadata.codec;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.core.MetadataCommand.RecordGeneration;
-import io.weirlog.metadata.core.MetadataEvent.GenerationsChanged;
-import io.weirlog.metadata.core.RequestId;
+import io.weirlog.metadata.command.MetadataCommand.RecordGeneration;
+import io.weirlog.metadata.command.MetadataEvent.GenerationsChanged;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.storage.v1.BrokerGenerationsRecord;
 import io.weirlog.storage.v1.GenerationRecord;
 import io.weirlog.storage.v1.RecordGenerationRecord;

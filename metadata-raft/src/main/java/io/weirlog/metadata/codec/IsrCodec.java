@@ -1,11 +1,11 @@
 package io.weirlog.metadata.codec;
 
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.metadata.core.IsrChange;
-import io.weirlog.metadata.core.IsrResult;
-import io.weirlog.metadata.core.MetadataCommand.AlterIsr;
-import io.weirlog.metadata.core.MetadataReply.IsrAltered;
-import io.weirlog.metadata.core.RequestId;
+import io.weirlog.metadata.command.IsrChange;
+import io.weirlog.metadata.command.IsrResult;
+import io.weirlog.metadata.command.MetadataCommand.AlterIsr;
+import io.weirlog.metadata.command.MetadataReply.IsrAltered;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.storage.v1.AlterIsrRecord;
 import io.weirlog.storage.v1.BrokerLifeRecord;
 import io.weirlog.storage.v1.IsrAlteredRecord;

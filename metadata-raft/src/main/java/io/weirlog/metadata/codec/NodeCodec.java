@@ -1,11 +1,11 @@
 package io.weirlog.metadata.codec;
 
-import io.weirlog.metadata.core.MetadataCommand.CheckState;
-import io.weirlog.metadata.core.MetadataCommand.RegisterBroker;
-import io.weirlog.metadata.core.MetadataCommand.RegisterController;
-import io.weirlog.metadata.core.MetadataCommand.UnregisterController;
-import io.weirlog.metadata.core.RequestId;
-import io.weirlog.metadata.core.StateHash;
+import io.weirlog.metadata.command.MetadataCommand.CheckState;
+import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
+import io.weirlog.metadata.command.MetadataCommand.RegisterController;
+import io.weirlog.metadata.command.MetadataCommand.UnregisterController;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.StateHash;
 import io.weirlog.storage.v1.CheckStateRecord;
 import io.weirlog.storage.v1.ControllerLifeRecord;
 import io.weirlog.storage.v1.RegisterBrokerRecord;

@@ -2,11 +2,11 @@ package io.weirlog.metadata.codec;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.core.ElectionKind;
-import io.weirlog.metadata.core.MetadataCommand.AlterReassignments;
-import io.weirlog.metadata.core.MetadataCommand.ElectLeaders;
-import io.weirlog.metadata.core.ReplicaMove;
-import io.weirlog.metadata.core.RequestId;
+import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.MetadataCommand.AlterReassignments;
+import io.weirlog.metadata.command.MetadataCommand.ElectLeaders;
+import io.weirlog.metadata.command.ReplicaMove;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.storage.v1.AlterReassignmentsRecord;
 import io.weirlog.storage.v1.ElectLeadersRecord;
 import io.weirlog.storage.v1.PartitionRefRecord;

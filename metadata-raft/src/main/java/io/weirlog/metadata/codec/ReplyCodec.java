@@ -2,8 +2,8 @@ package io.weirlog.metadata.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.metadata.core.ItemResult;
-import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.command.ItemResult;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.storage.v1.BatchRecord;
 import io.weirlog.storage.v1.BrokerRegisteredRecord;
 import io.weirlog.storage.v1.DoneRecord;
@@ -101,7 +101,7 @@ public final class ReplyCodec {
         };
     }
 
-    private static RejectedRecord rejected(io.weirlog.metadata.core.RejectReason reason, String message) {
+    private static RejectedRecord rejected(io.weirlog.metadata.command.RejectReason reason, String message) {
         return RejectedRecord.newBuilder()
                 .setReason(RejectReason.valueOf(REASON_PREFIX + reason.name()))
                 .setMessage(message)
@@ -142,26 +142,27 @@ public final class ReplyCodec {
     }
 
     private static MetadataReply decoded(LeadersElectedRecord record) throws MalformedRecordException {
-        var results = new ArrayList<io.weirlog.metadata.core.ElectionResult>(record.getResultsCount());
+        var results = new ArrayList<io.weirlog.metadata.command.ElectionResult>(record.getResultsCount());
         for (var result : record.getResultsList()) {
             results.add(
                     switch (result) {
                         case ELECTION_RESULT_UNSPECIFIED, UNRECOGNIZED ->
                             throw new MalformedRecordException("an unknown result of an election");
                         default ->
-                            io.weirlog.metadata.core.ElectionResult.valueOf(
+                            io.weirlog.metadata.command.ElectionResult.valueOf(
                                     result.name().substring(RESULT_PREFIX.length()));
                     });
         }
         return new MetadataReply.LeadersElected(results, record.getIndex());
     }
 
-    private static io.weirlog.metadata.core.RejectReason reason(RejectReason reason) throws MalformedRecordException {
+    private static io.weirlog.metadata.command.RejectReason reason(RejectReason reason)
+            throws MalformedRecordException {
         return switch (reason) {
             case REJECT_REASON_UNSPECIFIED, UNRECOGNIZED ->
                 throw new MalformedRecordException("an unknown reason of a refusal");
             default ->
-                io.weirlog.metadata.core.RejectReason.valueOf(reason.name().substring(REASON_PREFIX.length()));
+                io.weirlog.metadata.command.RejectReason.valueOf(reason.name().substring(REASON_PREFIX.length()));
         };
     }
 }

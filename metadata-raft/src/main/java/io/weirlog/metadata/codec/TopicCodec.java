@@ -1,13 +1,13 @@
 package io.weirlog.metadata.codec;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.core.MetadataCommand.AlterTopicConfigs;
-import io.weirlog.metadata.core.MetadataCommand.CreatePartitions;
-import io.weirlog.metadata.core.MetadataCommand.CreateTopics;
-import io.weirlog.metadata.core.MetadataCommand.DeleteTopics;
-import io.weirlog.metadata.core.NewTopic;
-import io.weirlog.metadata.core.RequestId;
-import io.weirlog.metadata.core.TopicRef;
+import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.command.MetadataCommand.CreatePartitions;
+import io.weirlog.metadata.command.MetadataCommand.CreateTopics;
+import io.weirlog.metadata.command.MetadataCommand.DeleteTopics;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.storage.v1.AlterTopicConfigsRecord;
 import io.weirlog.storage.v1.CreatePartitionsRecord;
 import io.weirlog.storage.v1.CreateTopicRecord;

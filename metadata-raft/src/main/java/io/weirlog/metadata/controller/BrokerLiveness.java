@@ -2,10 +2,10 @@ package io.weirlog.metadata.controller;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.BrokerImage;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand.BrokerLife;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.MetadataCommand.BrokerLife;
+import io.weirlog.metadata.image.BrokerImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

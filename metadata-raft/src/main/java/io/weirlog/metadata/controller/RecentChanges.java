@@ -1,7 +1,7 @@
 package io.weirlog.metadata.controller;
 
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -7,7 +7,11 @@ import io.weirlog.metadata.access.Quota;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.UserCredentials;
-import io.weirlog.metadata.core.MetadataCommand.AlterAccess;
+import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.command.MetadataCommand.AlterAccess;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +24,7 @@ final class AccessChanges {
     private AccessChanges() {}
 
     static Decision alter(MetadataState state, AlterAccess command) {
-        var problems = new Problems();
+        var problems = new CommandProblems();
         var events = events(state.access(), command.request(), problems).stream()
                 .<MetadataEvent>map(MetadataEvent.AccessChanged::new)
                 .toList();
@@ -29,7 +33,7 @@ final class AccessChanges {
                 .orElseGet(() -> new Decision(events, new MetadataReply.Done(state.index())));
     }
 
-    private static List<AccessEvent> events(AccessImage access, AccessRequest request, Problems problems) {
+    private static List<AccessEvent> events(AccessImage access, AccessRequest request, CommandProblems problems) {
         return switch (request) {
             case AccessRequest.AlterUser alter -> alterUser(access, alter, problems);
             case AccessRequest.DeleteUser(var user) -> deleteUser(access, user, problems);
@@ -40,7 +44,8 @@ final class AccessChanges {
         };
     }
 
-    private static List<AccessEvent> alterUser(AccessImage access, AccessRequest.AlterUser request, Problems problems) {
+    private static List<AccessEvent> alterUser(
+            AccessImage access, AccessRequest.AlterUser request, CommandProblems problems) {
         var known = access.user(request.user());
         AccessChecks.principalProblem(request.user())
                 .ifPresent(problem -> problems.add(RejectReason.INVALID_PRINCIPAL, "%s", problem));
@@ -70,7 +75,7 @@ final class AccessChanges {
                         : new AccessEvent.UserChanged(new UserCredentials(request.user(), after)));
     }
 
-    private static List<AccessEvent> deleteUser(AccessImage access, String user, Problems problems) {
+    private static List<AccessEvent> deleteUser(AccessImage access, String user, CommandProblems problems) {
         var events = new ArrayList<AccessEvent>();
         access.user(user).ifPresent(_ -> events.add(new AccessEvent.UserDeleted(user)));
         access.tokens().stream()
@@ -83,15 +88,15 @@ final class AccessChanges {
         return events;
     }
 
-    private static void addUnknownUser(String user, Problems problems) {
+    private static void addUnknownUser(String user, CommandProblems problems) {
         problems.add(RejectReason.USER_NOT_FOUND, "there is no user %s", Printable.text(user));
     }
 
-    private static void addLimit(String what, int max, Problems problems) {
+    private static void addLimit(String what, int max, CommandProblems problems) {
         problems.add(RejectReason.LIMIT_EXCEEDED, "there can be %s %s, and no more", max, what);
     }
 
-    private static List<AccessEvent> createToken(AccessImage access, AccessToken token, Problems problems) {
+    private static List<AccessEvent> createToken(AccessImage access, AccessToken token, CommandProblems problems) {
         AccessChecks.problem(token).ifPresent(problem -> problems.add(RejectReason.INVALID_CREDENTIALS, "%s", problem));
         if (access.token(token.id()).isPresent()) {
             problems.add(RejectReason.INVALID_CREDENTIALS, "this token exists already: draw another one");
@@ -102,7 +107,7 @@ final class AccessChanges {
         return List.of(new AccessEvent.TokenCreated(token));
     }
 
-    private static List<AccessEvent> revokeToken(AccessImage access, String id, Problems problems) {
+    private static List<AccessEvent> revokeToken(AccessImage access, String id, CommandProblems problems) {
         if (access.token(id).isEmpty()) {
             problems.add(RejectReason.TOKEN_NOT_FOUND, "there is no token %s", Printable.text(id));
         }
@@ -110,7 +115,7 @@ final class AccessChanges {
     }
 
     private static List<AccessEvent> alterRules(
-            AccessImage access, AccessRequest.AlterRules request, Problems problems) {
+            AccessImage access, AccessRequest.AlterRules request, CommandProblems problems) {
         if (request.remove().size() + request.add().size() > MetadataLimits.RULES_PER_COMMAND_MAX) {
             problems.add(
                     RejectReason.COMMAND_TOO_LARGE,
@@ -134,7 +139,7 @@ final class AccessChanges {
     }
 
     private static List<AccessEvent> alterQuota(
-            AccessImage access, AccessRequest.AlterQuota request, Problems problems) {
+            AccessImage access, AccessRequest.AlterQuota request, CommandProblems problems) {
         AccessChecks.problem(request.entity())
                 .ifPresent(problem -> problems.add(RejectReason.INVALID_QUOTA, "%s", problem));
         var before = access.quota(request.entity());

@@ -1,5 +1,7 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
 import java.util.List;
 
 /// The outcome of one command.

@@ -1,5 +1,8 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.metadata.command.ItemResult;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
 import java.util.ArrayList;
 import java.util.List;
 

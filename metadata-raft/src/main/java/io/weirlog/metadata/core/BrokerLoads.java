@@ -2,7 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Invariant;
-import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.image.PartitionImage;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;

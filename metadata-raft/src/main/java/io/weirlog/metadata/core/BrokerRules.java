@@ -2,14 +2,18 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.BrokerImage;
-import io.weirlog.metadata.core.MetadataCommand.CancelDrain;
-import io.weirlog.metadata.core.MetadataCommand.DrainBroker;
-import io.weirlog.metadata.core.MetadataCommand.FenceBroker;
-import io.weirlog.metadata.core.MetadataCommand.FenceBrokers;
-import io.weirlog.metadata.core.MetadataCommand.RegisterBroker;
-import io.weirlog.metadata.core.MetadataCommand.UnfenceBroker;
-import io.weirlog.metadata.core.MetadataCommand.UnregisterBroker;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataCommand.CancelDrain;
+import io.weirlog.metadata.command.MetadataCommand.DrainBroker;
+import io.weirlog.metadata.command.MetadataCommand.FenceBroker;
+import io.weirlog.metadata.command.MetadataCommand.FenceBrokers;
+import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
+import io.weirlog.metadata.command.MetadataCommand.UnfenceBroker;
+import io.weirlog.metadata.command.MetadataCommand.UnregisterBroker;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.BrokerImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +28,7 @@ final class BrokerRules {
     /// A registration with a new incarnation gets a new epoch: requests of the former life are refused by it
     /// (R10). The same incarnation keeps its epoch and may correct its addresses.
     static Decision register(MetadataState state, RegisterBroker command) {
-        var problems = new Problems();
+        var problems = new CommandProblems();
         check(state, command, problems);
         return problems.rejection().map(Decision::reject).orElseGet(() -> registered(state, command));
     }
@@ -59,8 +63,9 @@ final class BrokerRules {
     }
 
     /// A broker that was never here has not lost anything.
-    private static FormerEnd formerEnd(MetadataState state, Optional<BrokerImage> before, RegisterBroker command) {
-        return before.map(former -> FormerEnd.of(state, former, command)).orElse(FormerEnd.CLEAN);
+    private static PreviousShutdown formerEnd(
+            MetadataState state, Optional<BrokerImage> before, RegisterBroker command) {
+        return before.map(former -> PreviousShutdown.of(state, former, command)).orElse(PreviousShutdown.CLEAN);
     }
 
     static Decision fence(MetadataState state, FenceBroker command) {
@@ -166,7 +171,7 @@ final class BrokerRules {
         return rule.apply(broker);
     }
 
-    private static void check(MetadataState state, RegisterBroker command, Problems problems) {
+    private static void check(MetadataState state, RegisterBroker command, CommandProblems problems) {
         BrokerId id = command.brokerId();
         if (!state.brokers().containsKey(id) && state.brokers().size() >= MetadataLimits.BROKERS_MAX) {
             problems.add(

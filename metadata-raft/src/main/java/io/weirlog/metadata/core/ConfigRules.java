@@ -1,7 +1,11 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +18,8 @@ public final class ConfigRules {
     private ConfigRules() {}
 
     /// What is wrong with the explicit configs of a topic.
-    static void check(MetadataState state, Map<String, String> configs, int replicationFactor, Problems problems) {
+    static void check(
+            MetadataState state, Map<String, String> configs, int replicationFactor, CommandProblems problems) {
         var found = state.has(Feature.LENIENT_CONFIGS)
                 ? lenientProblems(configs)
                 : strictProblems(configs, replicationFactor, state.featureLevel());
@@ -52,7 +57,7 @@ public final class ConfigRules {
     ///
     /// @param otherwise the reply to the command without its configs
     public static MetadataReply.Rejected rejection(MetadataReply otherwise, List<String> found) {
-        var problems = new Problems();
+        var problems = new CommandProblems();
         if (otherwise instanceof MetadataReply.Rejected(var reason, var message)) {
             problems.add(reason, "%s", message);
         }
@@ -66,7 +71,7 @@ public final class ConfigRules {
             return TopicRules.notFound(command.topic());
         }
         var topic = found.get();
-        var problems = new Problems();
+        var problems = new CommandProblems();
         checkDeletions(state, command, problems);
         var configs = new TreeMap<>(topic.configs());
         configs.keySet().removeAll(command.delete());
@@ -91,7 +96,7 @@ public final class ConfigRules {
 
     /// What records were acknowledged under, and what the files of a log may look like, holds for good.
     private static void checkKept(
-            MetadataState state, Map<String, String> before, Map<String, String> after, Problems problems) {
+            MetadataState state, Map<String, String> before, Map<String, String> after, CommandProblems problems) {
         var was = TopicConfigs.effective(before);
         var is = TopicConfigs.effective(after);
         if (was.durability() != is.durability()) {
@@ -114,7 +119,7 @@ public final class ConfigRules {
                 && !TopicConfigs.effective(after).isCompacted();
     }
 
-    private static void checkDeletions(MetadataState state, AlterTopicConfigs command, Problems problems) {
+    private static void checkDeletions(MetadataState state, AlterTopicConfigs command, CommandProblems problems) {
         var lenient = state.has(Feature.LENIENT_CONFIGS);
         for (var key : command.delete()) {
             TopicConfigs.unknown(lenient ? ownName(key) : key, state.featureLevel())

@@ -1,8 +1,11 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.ControllerImage;
-import io.weirlog.metadata.core.MetadataCommand.RegisterController;
-import io.weirlog.metadata.core.MetadataCommand.UnregisterController;
+import io.weirlog.metadata.command.MetadataCommand.RegisterController;
+import io.weirlog.metadata.command.MetadataCommand.UnregisterController;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.ControllerImage;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,7 +16,7 @@ final class ControllerRules {
 
     static Decision register(MetadataState state, RegisterController command) {
         var id = command.controllerId();
-        var problems = new Problems();
+        var problems = new CommandProblems();
         if (!state.controllers().containsKey(id) && state.controllers().size() >= MetadataLimits.CONTROLLERS_MAX) {
             problems.add(
                     RejectReason.LIMIT_EXCEEDED,

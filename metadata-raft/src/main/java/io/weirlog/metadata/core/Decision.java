@@ -1,5 +1,8 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import java.util.List;
 
 /// What a rule makes of a command: the changes, in order, and the answer.

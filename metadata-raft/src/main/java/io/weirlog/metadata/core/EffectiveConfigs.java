@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// All configs of one topic, the defaults included. Reading a value parses it, so keep what a hot path needs.
 public final class EffectiveConfigs {
     /// @param explicit whether the value was set for this topic, and not left at its default
-    public record Entry(ConfigKey key, String value, boolean explicit) {}
+    public record Entry(TopicConfigKey key, String value, boolean explicit) {}
 
     private final Map<String, String> explicit;
 
@@ -25,7 +25,7 @@ public final class EffectiveConfigs {
         var withoutEffect =
                 LenientConfigs.withoutEffect().values().stream().filter(key -> explicit.containsKey(key.name()));
         return Stream.concat(TopicConfigs.keys().values().stream(), withoutEffect)
-                .sorted(Comparator.comparing(ConfigKey::name))
+                .sorted(Comparator.comparing(TopicConfigKey::name))
                 .map(key -> new Entry(key, text(key), explicit.containsKey(key.name())))
                 .toList();
     }
@@ -35,12 +35,12 @@ public final class EffectiveConfigs {
         return text(key(name));
     }
 
-    private String text(ConfigKey key) {
+    private String text(TopicConfigKey key) {
         return explicit.getOrDefault(
                 key.name(), explicit.getOrDefault(TopicConfigs.inherited(key.name()), key.defaultValue()));
     }
 
-    private static ConfigKey key(String name) {
+    private static TopicConfigKey key(String name) {
         var key = TopicConfigs.keys().get(name);
         if (key == null) {
             throw new InvariantViolation("no topic config " + name);
@@ -51,7 +51,9 @@ public final class EffectiveConfigs {
     /// The value in effect: one of [LenientConfigs] counts as the nearest one in the config's range.
     public long longValue(String name) {
         var value = Long.parseLong(text(name));
-        return key(name).type() instanceof ConfigType.Whole(var min, var max) ? Math.clamp(value, min, max) : value;
+        return key(name).type() instanceof TopicConfigType.Whole(var min, var max)
+                ? Math.clamp(value, min, max)
+                : value;
     }
 
     /// @throws ArithmeticException if the table allows more than an int for that config
@@ -74,7 +76,7 @@ public final class EffectiveConfigs {
     }
 
     public List<String> list(String name) {
-        return ConfigType.SomeOf.split(text(name));
+        return TopicConfigType.SomeOf.split(text(name));
     }
 
     public boolean isCompacted() {

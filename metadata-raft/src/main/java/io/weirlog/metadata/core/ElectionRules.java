@@ -2,9 +2,15 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataCommand.ElectLeaders;
+import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.ElectionResult;
+import io.weirlog.metadata.command.MetadataCommand.ElectLeaders;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;

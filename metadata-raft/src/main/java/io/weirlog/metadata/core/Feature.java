@@ -6,8 +6,8 @@ import java.util.List;
 /// A rule of the metadata that is younger than the first version. Voters of different versions decide the same
 /// commands, so it holds only from the feature level on that brought it: below, everything is decided as before.
 ///
-/// Commands and configs that are new have their level too: [FeatureGate], [ConfigKey#since]. A released level never
-/// changes, so a new feature takes the highest level that this version supports.
+/// Commands and configs that are new have their level too: [FeatureGate], [TopicConfigKey#since]. A released level
+/// never changes, so a new feature takes the highest level that this version supports.
 public enum Feature {
     /// A crash takes nothing that was synced before it was acknowledged: a replica of a topic with
     /// `durability=fsync` stays among the complete ones.

@@ -1,7 +1,10 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.FeatureRange;
-import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 
 /// The cluster's feature level rises once all of its nodes support the new one.
@@ -10,7 +13,7 @@ final class FeatureRules {
 
     static Decision finalizeLevel(MetadataState state, FinalizeFeatureLevel command) {
         int level = command.level();
-        var problems = new Problems();
+        var problems = new CommandProblems();
         if (level < state.featureLevel()) {
             problems.add(
                     RejectReason.INVALID_FEATURE_LEVEL,
@@ -26,7 +29,7 @@ final class FeatureRules {
         return problems.rejection().map(Decision::reject).orElseGet(() -> finalized(state, level));
     }
 
-    private static void check(String node, FeatureRange features, int level, Problems problems) {
+    private static void check(String node, FeatureRange features, int level, CommandProblems problems) {
         if (!features.includes(level)) {
             problems.add(
                     RejectReason.UNSUPPORTED_FEATURE_LEVEL,

@@ -1,8 +1,11 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.BrokerImage;
-import io.weirlog.metadata.core.MetadataCommand.RecordGeneration;
-import io.weirlog.metadata.core.MetadataCommand.RegisterBroker;
+import io.weirlog.metadata.command.MetadataCommand.RecordGeneration;
+import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.BrokerImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,10 +1,16 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.IsrResult.Reason;
-import io.weirlog.metadata.core.MetadataCommand.AlterIsr;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.IsrChange;
+import io.weirlog.metadata.command.IsrResult;
+import io.weirlog.metadata.command.IsrResult.Reason;
+import io.weirlog.metadata.command.MetadataCommand.AlterIsr;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

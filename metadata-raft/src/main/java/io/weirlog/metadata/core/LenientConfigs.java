@@ -1,8 +1,8 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.core.ConfigType.Flag;
-import io.weirlog.metadata.core.ConfigType.Replicas;
-import io.weirlog.metadata.core.ConfigType.Whole;
+import io.weirlog.metadata.core.TopicConfigType.Flag;
+import io.weirlog.metadata.core.TopicConfigType.Replicas;
+import io.weirlog.metadata.core.TopicConfigType.Whole;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +16,7 @@ public final class LenientConfigs {
     private static final String THROTTLES = "the node key reassignment.bytes.per.second limits moves.";
     private static final String TIERS = "there is no tiered storage.";
 
-    private static final SortedMap<String, ConfigKey> WITHOUT_EFFECT = TopicConfigs.table(
+    private static final SortedMap<String, TopicConfigKey> WITHOUT_EFFECT = TopicConfigs.table(
             key("compression.gzip.level", new Whole(-1, 9), "-1", LEVELS),
             key("compression.lz4.level", new Whole(1, 17), "9", LEVELS),
             key("compression.zstd.level", new Whole(-131_072, 22), "3", LEVELS),
@@ -35,7 +35,7 @@ public final class LenientConfigs {
             key("remote.log.copy.disable", new Flag(), "false", TIERS),
             key("remote.log.delete.on.disable", new Flag(), "false", TIERS),
             // A topic that counts on tiers would fill the disks, so only the default is legal.
-            key("remote.storage.enable", new ConfigType.OneOf(List.of("false")), "false", TIERS));
+            key("remote.storage.enable", new TopicConfigType.OneOf(List.of("false")), "false", TIERS));
 
     /// A value outside the range in [TopicConfigs] has the effect of the nearest one inside it.
     private static final Map<String, Whole> WIDER = Map.of(
@@ -46,12 +46,12 @@ public final class LenientConfigs {
 
     private LenientConfigs() {}
 
-    private static ConfigKey key(String name, ConfigType type, String defaultValue, String why) {
-        return new ConfigKey(name, type, defaultValue, NO_EFFECT + why, Feature.LENIENT_CONFIGS.since());
+    private static TopicConfigKey key(String name, TopicConfigType type, String defaultValue, String why) {
+        return new TopicConfigKey(name, type, defaultValue, NO_EFFECT + why, Feature.LENIENT_CONFIGS.since());
     }
 
     /// The configs that nothing reads, by name.
-    public static SortedMap<String, ConfigKey> withoutEffect() {
+    public static SortedMap<String, TopicConfigKey> withoutEffect() {
         return WITHOUT_EFFECT;
     }
 

@@ -15,7 +15,7 @@ record Losses(Set<BrokerId> doubtful, Set<BrokerId> incomplete, Set<BrokerId> lo
     static final Losses NONE = new Losses(Set.of(), Set.of(), Set.of(), Set.of());
 
     /// The broker lives again.
-    static Losses ofNewLife(BrokerId broker, FormerEnd end) {
+    static Losses ofNewLife(BrokerId broker, PreviousShutdown end) {
         var one = Set.of(broker);
         return switch (end) {
             case CLEAN -> new Losses(Set.of(), Set.of(), Set.of(), one);

@@ -1,5 +1,7 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import java.util.List;
 
 /// The metadata machine: what each command does to the state. A pure function, so that all voters agree (M2).

@@ -2,7 +2,8 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -14,7 +15,7 @@ import java.util.List;
 /// @param replicas of each, preferred leader first; empty to have them placed
 record NewPartitions(int first, int count, int replicationFactor, List<List<BrokerId>> replicas) {
 
-    void check(MetadataState state, Problems problems) {
+    void check(MetadataState state, CommandProblems problems) {
         if (count < 1 || count > MetadataLimits.PARTITIONS_PER_TOPIC_MAX - first) {
             problems.add(
                     RejectReason.INVALID_PARTITIONS,
@@ -43,7 +44,7 @@ record NewPartitions(int first, int count, int replicationFactor, List<List<Brok
         }
     }
 
-    private void checkRoom(MetadataState state, Problems problems) {
+    private void checkRoom(MetadataState state, CommandProblems problems) {
         long live = state.brokers().keySet().stream().filter(state::isServing).count();
         if (replicationFactor > live) {
             problems.addPassing(
@@ -55,7 +56,7 @@ record NewPartitions(int first, int count, int replicationFactor, List<List<Brok
         }
     }
 
-    private void checkReplicas(MetadataState state, Problems problems) {
+    private void checkReplicas(MetadataState state, CommandProblems problems) {
         if (replicas.size() != count) {
             problems.add(
                     RejectReason.INVALID_REPLICAS,

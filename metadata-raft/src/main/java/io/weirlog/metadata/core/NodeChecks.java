@@ -1,7 +1,8 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
 ///
 /// @param reason of problems with the node's own facts
 /// @param node as people call it, such as "broker 3"
-record NodeChecks(RejectReason reason, String node, Problems problems) {
+record NodeChecks(RejectReason reason, String node, CommandProblems problems) {
     private static final Pattern ENDPOINT_NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
     void checkEndpoints(Map<String, Endpoint> endpoints) {

@@ -2,9 +2,12 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.Reassignment;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.command.Election;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.Reassignment;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,6 +1,8 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,10 +25,10 @@ final class PartitionRules {
     ///
     /// Where it led it needs a new leader epoch even if it leads again: its former life may have handed out records
     /// of the old epoch that it no longer has (R1). Where it may also have lost what it had acknowledged
-    /// ([FormerEnd]), it leaves every in-sync and eligible set of which another can lead (R10). If its disks were
-    /// wiped it leaves them all: nobody leads then where it was the last, unless somebody asks for an unclean
+    /// ([PreviousShutdown]), it leaves every in-sync and eligible set of which another can lead (R10). If its disks
+    /// were wiped it leaves them all: nobody leads then where it was the last, unless somebody asks for an unclean
     /// election.
-    static List<MetadataEvent> afterNewLife(MetadataState state, BrokerId broker, FormerEnd end) {
+    static List<MetadataEvent> afterNewLife(MetadataState state, BrokerId broker, PreviousShutdown end) {
         return changes(state, Set.of(broker), ElectionReason.NEW_LIFE, Losses.ofNewLife(broker, end));
     }
 

@@ -1,6 +1,9 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.core.MetadataCommand.AllocateProducerIds;
+import io.weirlog.metadata.command.MetadataCommand.AllocateProducerIds;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import java.util.List;
 
 /// Brokers get blocks of producer ids, from which they hand out ids without asking. No id is given twice: a

@@ -2,9 +2,10 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.BrokerImage;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +30,7 @@ public sealed interface ReassignmentPlan {
 
     /// A topic spread over these brokers and no others.
     static ReassignmentPlan spread(MetadataState state, TopicImage topic, List<BrokerId> brokers) {
-        var problems = new Problems();
+        var problems = new CommandProblems();
         checkBrokers(state, topic, brokers, problems);
         for (var partition : topic.partitions()) {
             checkSettled(topic, partition, problems);
@@ -72,7 +73,7 @@ public sealed interface ReassignmentPlan {
         var spread = new ReplicaSpread(candidates, broker -> rack(state, broker));
         var partitions = new ArrayList<PartitionImage>();
         var topics = new ArrayList<TopicImage>();
-        var problems = new Problems();
+        var problems = new CommandProblems();
         var moves = new ArrayList<Move>();
         for (var topic : state.topics().byNames()) {
             for (var partition : topic.partitions()) {
@@ -139,7 +140,8 @@ public sealed interface ReassignmentPlan {
         }
     }
 
-    private static void checkBrokers(MetadataState state, TopicImage topic, List<BrokerId> brokers, Problems problems) {
+    private static void checkBrokers(
+            MetadataState state, TopicImage topic, List<BrokerId> brokers, CommandProblems problems) {
         for (var broker : brokers) {
             if (!state.brokers().containsKey(broker)) {
                 problems.add(RejectReason.BROKER_NOT_FOUND, "there is no broker %s", broker);
@@ -151,7 +153,7 @@ public sealed interface ReassignmentPlan {
         }
     }
 
-    private static void checkSettled(TopicImage topic, PartitionImage partition, Problems problems) {
+    private static void checkSettled(TopicImage topic, PartitionImage partition, CommandProblems problems) {
         partition
                 .reassignment()
                 .ifPresent(move -> problems.add(
@@ -173,7 +175,7 @@ public sealed interface ReassignmentPlan {
         return Optional.ofNullable(state.brokers().get(broker)).flatMap(BrokerImage::rack);
     }
 
-    private static ReassignmentPlan refused(Problems problems) {
+    private static ReassignmentPlan refused(CommandProblems problems) {
         var rejection = problems.rejection().orElseThrow();
         return new Refused(rejection.reason(), rejection.message());
     }

@@ -1,9 +1,14 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.Reassignment;
-import io.weirlog.metadata.core.MetadataCommand.AlterReassignments;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataCommand.AlterReassignments;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.ReplicaMove;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.Reassignment;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +44,7 @@ final class ReassignmentRules {
         var partition = found.get();
         var original = partition.settledReplicas();
         var name = topic.get().name() + "-" + partition.partition();
-        var problems = new Problems();
+        var problems = new CommandProblems();
         if (move.target().isPresent()) {
             checkTarget(state, original, move.target().get(), problems);
         } else if (partition.reassignment().isEmpty()) {
@@ -73,7 +78,7 @@ final class ReassignmentRules {
     }
 
     private static void checkTarget(
-            MetadataState state, List<BrokerId> original, List<BrokerId> target, Problems problems) {
+            MetadataState state, List<BrokerId> original, List<BrokerId> target, CommandProblems problems) {
         int max = MetadataLimits.REPLICAS_PER_PARTITION_MAX;
         if (target.isEmpty() || target.size() > max) {
             problems.add(RejectReason.INVALID_REPLICAS, "a partition has 1 to %s replicas, not %s", max, target.size());

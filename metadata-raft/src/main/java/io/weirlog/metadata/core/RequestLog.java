@@ -1,6 +1,10 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.Invariant;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.RequestId;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;

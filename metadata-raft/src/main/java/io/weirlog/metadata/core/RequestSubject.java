@@ -2,6 +2,10 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.QuotaEntity;
+import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.TopicRef;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

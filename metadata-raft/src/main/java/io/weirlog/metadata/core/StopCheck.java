@@ -2,8 +2,8 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,12 +2,12 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicDefaults;
-import io.weirlog.metadata.FeatureRange;
-import io.weirlog.metadata.core.ConfigType.Flag;
-import io.weirlog.metadata.core.ConfigType.Fraction;
-import io.weirlog.metadata.core.ConfigType.OneOf;
-import io.weirlog.metadata.core.ConfigType.SomeOf;
-import io.weirlog.metadata.core.ConfigType.Whole;
+import io.weirlog.metadata.core.TopicConfigType.Flag;
+import io.weirlog.metadata.core.TopicConfigType.Fraction;
+import io.weirlog.metadata.core.TopicConfigType.OneOf;
+import io.weirlog.metadata.core.TopicConfigType.SomeOf;
+import io.weirlog.metadata.core.TopicConfigType.Whole;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,23 +58,23 @@ public final class TopicConfigs {
     /// A batch must fit one message of the client protocol.
     private static final long MESSAGE_BYTES_MAX = 64 << 20;
 
-    private static final SortedMap<String, ConfigKey> KEYS = table(
-            new ConfigKey(
+    private static final SortedMap<String, TopicConfigKey> KEYS = table(
+            new TopicConfigKey(
                     CLEANUP_POLICY,
                     new SomeOf(List.of("delete", "compact")),
                     "delete",
                     "Whether old segments are deleted, compacted by key, or both."),
-            new ConfigKey(
+            new TopicConfigKey(
                     COMPRESSION_TYPE,
                     new OneOf(List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")),
                     "producer",
                     "How the broker compresses the batches it encodes itself; a producer's batches are kept as sent."),
-            new ConfigKey(
+            new TopicConfigKey(
                     DELETE_RETENTION_MS,
                     new Whole(0, FOREVER),
                     String.valueOf(TopicDefaults.DELETE_RETENTION_MS),
                     "How long a compacted topic keeps a tombstone after its first cleaning."),
-            new ConfigKey(
+            new TopicConfigKey(
                     DURABILITY,
                     new OneOf(Stream.of(Durability.values())
                             .map(Durability::configValue)
@@ -82,106 +82,107 @@ public final class TopicConfigs {
                     TopicDefaults.DURABILITY.configValue(),
                     "When a replica counts a record as written: once it is synced to the disk, or once it is in the"
                             + " page cache."),
-            new ConfigKey(
+            new TopicConfigKey(
                     FILE_DELETE_DELAY_MS,
                     new Whole(0, FOREVER),
                     String.valueOf(TopicDefaults.FILE_DELETE_DELAY_MS),
                     "How long the files of a deleted segment stay for readers that still use them."),
-            new ConfigKey(
+            new TopicConfigKey(
                     FLUSH_MESSAGES,
                     new Whole(1, FOREVER),
                     String.valueOf(TopicDefaults.FLUSH_MESSAGES),
                     "With durability=page-cache: records after which the log is flushed."),
-            new ConfigKey(
+            new TopicConfigKey(
                     FLUSH_MS,
                     new Whole(0, FOREVER),
                     String.valueOf(TopicDefaults.FLUSH_MS),
                     "With durability=page-cache: time after which the log is flushed."),
-            new ConfigKey(
+            new TopicConfigKey(
                     IMPORTING,
                     new Flag(),
                     "false",
                     "Whether records are being copied here from another cluster. Meanwhile nobody else can write,"
                             + " and nothing is deleted or compacted.",
                     IMPORTS_SINCE),
-            new ConfigKey(
+            new TopicConfigKey(
                     INDEX_INTERVAL_BYTES,
                     new Whole(0, Integer.MAX_VALUE),
                     String.valueOf(TopicDefaults.INDEX_INTERVAL_BYTES),
                     "Bytes of log between two entries of the offset index."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MAX_COMPACTION_LAG_MS,
                     new Whole(1, FOREVER),
                     String.valueOf(TopicDefaults.MAX_COMPACTION_LAG_MS),
                     "The longest time that a record of a compacted topic stays out of compaction."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MAX_MESSAGE_BYTES,
                     new Whole(0, MESSAGE_BYTES_MAX),
                     String.valueOf(TopicDefaults.MAX_MESSAGE_BYTES),
                     "The largest record batch accepted, after compression."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MESSAGE_TIMESTAMP_AFTER_MAX_MS,
                     new Whole(0, FOREVER),
                     String.valueOf(TopicDefaults.MESSAGE_TIMESTAMP_AFTER_MAX_MS),
                     "How far a producer's timestamp may be ahead of the broker's clock."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
                     new Whole(0, FOREVER),
                     String.valueOf(TopicDefaults.MESSAGE_TIMESTAMP_BEFORE_MAX_MS),
                     "How far a producer's timestamp may be behind the broker's clock."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MESSAGE_TIMESTAMP_TYPE,
                     new OneOf(List.of("CreateTime", "LogAppendTime")),
                     "CreateTime",
                     "Whether records keep the producer's time or get the broker's."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MIN_CLEANABLE_DIRTY_RATIO,
                     new Fraction(0, 1),
                     String.valueOf(TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO),
                     "The share of a log that must be uncompacted before it is compacted."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MIN_COMPACTION_LAG_MS,
                     new Whole(0, FOREVER),
                     "0",
                     "The shortest time that a record of a compacted topic stays out of compaction."),
-            new ConfigKey(
+            new TopicConfigKey(
                     MIN_INSYNC_REPLICAS,
                     new Whole(1, MetadataLimits.REPLICAS_PER_PARTITION_MAX),
                     "1",
                     "How many replicas must hold a record before acks=all is acknowledged."),
-            new ConfigKey(PREALLOCATE, new Flag(), "false", "Whether a new segment's file gets its full size at once."),
-            new ConfigKey(
+            new TopicConfigKey(
+                    PREALLOCATE, new Flag(), "false", "Whether a new segment's file gets its full size at once."),
+            new TopicConfigKey(
                     RETENTION_BYTES,
                     new Whole(-1, FOREVER),
                     "-1",
                     "How large a partition may grow before old segments are deleted; -1 for any size."),
-            new ConfigKey(
+            new TopicConfigKey(
                     RETENTION_MS,
                     new Whole(-1, FOREVER),
                     String.valueOf(TopicDefaults.RETENTION_MS),
                     "How long records are kept before their segments are deleted; -1 for ever."),
-            new ConfigKey(
+            new TopicConfigKey(
                     SEGMENT_BYTES,
                     new Whole(4096, Integer.MAX_VALUE),
                     String.valueOf(TopicDefaults.SEGMENT_BYTES),
                     "The size at which a new segment is begun."),
-            new ConfigKey(
+            new TopicConfigKey(
                     SEGMENT_INDEX_BYTES,
                     new Whole(64, Integer.MAX_VALUE),
                     String.valueOf(TopicDefaults.SEGMENT_INDEX_BYTES),
                     "The size of an index at which a new segment is begun."),
-            new ConfigKey(
+            new TopicConfigKey(
                     SEGMENT_JITTER_MS,
                     new Whole(0, FOREVER),
                     "0",
                     "The most that is subtracted at random from segment.ms, so that segments do not all end at the"
                             + " same time."),
-            new ConfigKey(
+            new TopicConfigKey(
                     SEGMENT_MS,
                     new Whole(1, FOREVER),
                     String.valueOf(TopicDefaults.SEGMENT_MS),
                     "The age at which a new segment is begun."),
-            new ConfigKey(
+            new TopicConfigKey(
                     UNCLEAN_LEADER_ELECTION_ENABLE,
                     new Flag(),
                     "false",
@@ -190,7 +191,7 @@ public final class TopicConfigs {
     private TopicConfigs() {}
 
     /// All configs by name, in the order of the names.
-    public static SortedMap<String, ConfigKey> keys() {
+    public static SortedMap<String, TopicConfigKey> keys() {
         return KEYS;
     }
 
@@ -230,7 +231,7 @@ public final class TopicConfigs {
     public static Optional<String> unknown(String name, int featureLevel) {
         var known = KEYS.values().stream()
                 .filter(key -> key.since() <= featureLevel)
-                .map(ConfigKey::name)
+                .map(TopicConfigKey::name)
                 .toList();
         if (known.contains(name)) {
             return Optional.empty();
@@ -239,8 +240,8 @@ public final class TopicConfigs {
         return Optional.of("unknown config \"" + Printable.text(name) + "\"" + meant.orElse(""));
     }
 
-    static SortedMap<String, ConfigKey> table(ConfigKey... keys) {
-        var table = new TreeMap<String, ConfigKey>();
+    static SortedMap<String, TopicConfigKey> table(TopicConfigKey... keys) {
+        var table = new TreeMap<String, TopicConfigKey>();
         for (var key : keys) {
             table.put(key.name(), key);
         }

@@ -1,11 +1,16 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataCommand.CreatePartitions;
-import io.weirlog.metadata.core.MetadataCommand.CreateTopic;
-import io.weirlog.metadata.core.MetadataCommand.CreateTopics;
-import io.weirlog.metadata.core.MetadataCommand.DeleteTopic;
-import io.weirlog.metadata.core.MetadataCommand.DeleteTopics;
+import io.weirlog.metadata.command.MetadataCommand.CreatePartitions;
+import io.weirlog.metadata.command.MetadataCommand.CreateTopic;
+import io.weirlog.metadata.command.MetadataCommand.CreateTopics;
+import io.weirlog.metadata.command.MetadataCommand.DeleteTopic;
+import io.weirlog.metadata.command.MetadataCommand.DeleteTopics;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -42,7 +47,7 @@ final class TopicRules {
     }
 
     private static Decision create(MetadataState state, NewTopic topic) {
-        var problems = new Problems();
+        var problems = new CommandProblems();
         var partitions = new NewPartitions(0, topic.partitions(), topic.replicationFactor(), topic.replicas());
         checkName(state, topic, problems);
         partitions.check(state, problems);
@@ -81,7 +86,7 @@ final class TopicRules {
         }
         var added =
                 new NewPartitions(before, command.partitions() - before, topic.replicationFactor(), command.replicas());
-        var problems = new Problems();
+        var problems = new CommandProblems();
         added.check(state, problems);
         return problems.refusal().orElseGet(() -> {
             var event = new MetadataEvent.PartitionsCreated(
@@ -98,7 +103,7 @@ final class TopicRules {
         return Decision.reject(RejectReason.TOPIC_NOT_FOUND, message);
     }
 
-    private static void checkName(MetadataState state, NewTopic topic, Problems problems) {
+    private static void checkName(MetadataState state, NewTopic topic, CommandProblems problems) {
         var illegal = TopicNames.problem(topic.name());
         if (illegal.isPresent()) {
             problems.add(RejectReason.INVALID_TOPIC_NAME, "%s", illegal.get());

@@ -1,15 +1,15 @@
 package io.weirlog.metadata.inspect;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.BrokerImage;
-import io.weirlog.metadata.ControllerImage;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.ControllerImage;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.ratis.RaftLogFile.Damage;
 import io.weirlog.metadata.ratis.RaftLogFile.Entry;
 import java.nio.ByteBuffer;

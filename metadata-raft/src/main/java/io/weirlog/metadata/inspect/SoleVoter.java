@@ -1,8 +1,8 @@
 package io.weirlog.metadata.inspect;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.FormerState;
-import io.weirlog.metadata.MetadataQuorum;
+import io.weirlog.metadata.PreviousVoterState;
+import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.ratis.RaftLogFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public final class SoleVoter {
             throws IOException, MetadataFilesException {
         var voter = MetadataQuorum.formerVoter(metadata)
                 .orElseThrow(() -> new MetadataFilesException(metadata + " does not say whose it is"));
-        if (MetadataQuorum.formerState(metadata) == FormerState.REMOVED) {
+        if (MetadataQuorum.formerState(metadata) == PreviousVoterState.REMOVED) {
             throw new MetadataFilesException(
                     "node " + voter + " was removed from the controllers: what it holds is old");
         }

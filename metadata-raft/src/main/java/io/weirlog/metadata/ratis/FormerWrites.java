@@ -27,7 +27,7 @@ final class FormerWrites {
         try (var files = Files.newDirectoryStream(current, Files::isRegularFile)) {
             for (var file : files) {
                 var name = String.valueOf(file.getFileName());
-                if (name.startsWith(LogFiles.OPEN) && LogFiles.isName(name)) {
+                if (name.startsWith(RaftLogNames.OPEN) && RaftLogNames.isName(name)) {
                     write(file, Files.readAllBytes(file));
                 } else {
                     sync(file);

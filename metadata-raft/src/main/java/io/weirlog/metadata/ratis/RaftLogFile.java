@@ -72,17 +72,17 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
 
     /// Whether the log goes on in this file.
     public boolean isOpen() {
-        return String.valueOf(file.getFileName()).startsWith(LogFiles.OPEN);
+        return String.valueOf(file.getFileName()).startsWith(RaftLogNames.OPEN);
     }
 
     /// Whether `name` is that of a file of the log, the last one included.
     public static boolean isName(String name) {
-        return LogFiles.isName(name);
+        return RaftLogNames.isName(name);
     }
 
     /// The index of the first entry of the file of that name.
     public static long firstIndex(Path file) {
-        return LogFiles.firstIndexOf(String.valueOf(file.getFileName()));
+        return RaftLogNames.firstIndexOf(String.valueOf(file.getFileName()));
     }
 
     public static RaftLogFile read(Path file) throws IOException {
@@ -233,7 +233,7 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         framed.writeTo(content);
         content.writeBytes(
                 ByteBuffer.allocate(CRC_BYTES).putInt((int) crc.getValue()).array());
-        var file = last.map(RaftLogFile::file).orElseGet(() -> current.resolve(LogFiles.OPEN + index));
+        var file = last.map(RaftLogFile::file).orElseGet(() -> current.resolve(RaftLogNames.OPEN + index));
         FormerWrites.write(file, content.toByteArray());
     }
 

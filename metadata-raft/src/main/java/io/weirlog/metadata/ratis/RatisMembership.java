@@ -1,13 +1,13 @@
 package io.weirlog.metadata.ratis;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MembershipResult.Reason;
 import io.weirlog.metadata.QuorumConfig.Voter;
 import io.weirlog.metadata.QuorumDescription;
 import io.weirlog.metadata.QuorumDescription.Member;
 import io.weirlog.metadata.QuorumDescription.Progress;
+import io.weirlog.metadata.image.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.weirlog.metadata.ratis;
 
 import io.weirlog.common.Invariant;
-import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.ReplyCodec;
 import io.weirlog.metadata.codec.SnapshotCodec;
-import io.weirlog.metadata.core.MetadataCommand;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.FeatureRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -167,8 +167,8 @@ final class RatisStateMachine extends BaseStateMachine {
     /// Entries that neither the snapshot nor the log has: Ratis would wait for them for ever, at the start and
     /// at the stop.
     private void checkNoGap(RaftStorage raftStorage) throws IOException {
-        var first =
-                LogFiles.firstIndex(raftStorage.getStorageDir().getCurrentDir().toPath());
+        var first = RaftLogNames.firstIndex(
+                raftStorage.getStorageDir().getCurrentDir().toPath());
         long needed = getLastAppliedTermIndex().getIndex() + 1;
         if (first.isPresent() && first.getAsLong() > needed) {
             throw new DamagedStateException(

@@ -14,7 +14,7 @@ import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
-import io.weirlog.metadata.core.AccessRequest;
+import io.weirlog.metadata.command.AccessRequest;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

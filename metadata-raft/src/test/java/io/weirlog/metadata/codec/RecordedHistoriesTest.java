@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Applied;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
-import io.weirlog.metadata.core.RequestId;
+import io.weirlog.metadata.image.FeatureRange;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

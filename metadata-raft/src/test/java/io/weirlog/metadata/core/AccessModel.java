@@ -11,6 +11,7 @@ import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.metadata.command.AccessRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.BrokerImage;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.BrokerLiveness;
+import io.weirlog.metadata.image.BrokerImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

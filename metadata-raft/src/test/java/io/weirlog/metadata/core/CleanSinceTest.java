@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.command.MetadataCommand;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

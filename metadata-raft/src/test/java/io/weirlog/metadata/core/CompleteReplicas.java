@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.BrokerImage;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.IsrChange;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -3,6 +3,13 @@ package io.weirlog.metadata.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.command.Election;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.TopicRef;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

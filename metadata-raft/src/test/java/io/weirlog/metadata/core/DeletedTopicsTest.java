@@ -6,6 +6,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.MetadataCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.weirlog.metadata.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

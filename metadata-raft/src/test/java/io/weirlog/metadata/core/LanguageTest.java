@@ -3,6 +3,7 @@ package io.weirlog.metadata.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.MetadataCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

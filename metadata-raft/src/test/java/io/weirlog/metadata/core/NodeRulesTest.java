@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
-import io.weirlog.metadata.ControllerImage;
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.StateHash;
+import io.weirlog.metadata.image.ControllerImage;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -11,6 +11,7 @@ import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.command.AccessRequest;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;

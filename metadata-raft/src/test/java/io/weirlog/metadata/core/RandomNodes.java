@@ -1,9 +1,12 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.ControllerImage;
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.FeatureRange;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.StateHash;
+import io.weirlog.metadata.image.ControllerImage;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;

@@ -8,6 +8,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

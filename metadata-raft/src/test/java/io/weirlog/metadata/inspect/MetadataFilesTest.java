@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
-import io.weirlog.metadata.MetadataQuorum;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
+import io.weirlog.metadata.quorum.MetadataQuorum;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -95,7 +95,7 @@ class MetadataFilesTest {
             quorum.client().propose(Commands.register(1)).get(20, TimeUnit.SECONDS);
             create(quorum, "kept");
             hash = quorum.stateHash();
-            assertThrows(MetadataFilesException.class, () -> LogRepair.repair(directory, true), "while it runs");
+            assertThrows(MetadataFilesException.class, () -> RaftLogRepair.repair(directory, true), "while it runs");
         }
         deleteSnapshots();
         var torn = lastLogFile();
@@ -105,12 +105,12 @@ class MetadataFilesTest {
         assertTrue(String.valueOf(refusal.getMessage()).contains("weirlog metadata repair"), refusal::toString);
 
         long size = Files.size(torn);
-        var dry = assertInstanceOf(LogRepair.Result.Cut.class, LogRepair.repair(directory, true));
+        var dry = assertInstanceOf(RaftLogRepair.Result.Cut.class, RaftLogRepair.repair(directory, true));
         assertEquals(size, Files.size(torn), "a dry run changes nothing");
-        var cut = assertInstanceOf(LogRepair.Result.Cut.class, LogRepair.repair(directory, false));
+        var cut = assertInstanceOf(RaftLogRepair.Result.Cut.class, RaftLogRepair.repair(directory, false));
         assertEquals(dry.position(), cut.position());
         assertEquals(size, Files.size(cut.copy().orElseThrow()));
-        assertInstanceOf(LogRepair.Result.Whole.class, LogRepair.repair(directory, false));
+        assertInstanceOf(RaftLogRepair.Result.Whole.class, RaftLogRepair.repair(directory, false));
         try (var quorum = started(50_000)) {
             assertEquals(hash, quorum.stateHash());
         }
@@ -131,7 +131,7 @@ class MetadataFilesTest {
             file.seek(100);
             file.write(value ^ 1);
         }
-        var refusal = assertThrows(MetadataFilesException.class, () -> LogRepair.repair(directory, false));
+        var refusal = assertThrows(MetadataFilesException.class, () -> RaftLogRepair.repair(directory, false));
         assertTrue(String.valueOf(refusal.getMessage()).contains("no torn end"), refusal::toString);
     }
 

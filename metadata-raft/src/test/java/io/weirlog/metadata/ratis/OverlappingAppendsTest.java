@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;

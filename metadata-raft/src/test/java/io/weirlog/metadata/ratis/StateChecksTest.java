@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.weirlog.metadata.StateDivergedException;
-import io.weirlog.metadata.core.MetadataCommand.CheckState;
-import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.MetadataCommand.CheckState;
+import io.weirlog.metadata.command.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.StateHash;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.core.RequestId;
-import io.weirlog.metadata.core.StateHash;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -126,8 +126,8 @@ public class LeaderPartition {
     /// Whether the records before an offset may be deleted.
     ///
     /// @param before empty: all that readers can see
-    public DeletionVerdict judgeDeletion(Optional<Offset> before) {
-        return DeletionVerdict.of(log, epochStart, highWatermark, before);
+    public DeletionDecision judgeDeletion(Optional<Offset> before) {
+        return DeletionDecision.of(log, epochStart, highWatermark, before);
     }
 
     /// Whether a change of the in-sync set is under way.

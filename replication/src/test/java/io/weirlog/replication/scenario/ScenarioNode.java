@@ -8,7 +8,7 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
-import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatchBuilder;

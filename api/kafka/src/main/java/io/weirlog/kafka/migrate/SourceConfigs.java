@@ -1,7 +1,7 @@
 package io.weirlog.kafka.migrate;
 
 import io.weirlog.kafka.KafkaTopicConfigs;
-import io.weirlog.metadata.core.ConfigType;
+import io.weirlog.metadata.core.TopicConfigType;
 import io.weirlog.metadata.core.TopicConfigs;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -63,15 +63,15 @@ record SourceConfigs(Map<String, String> carried, List<String> leftOut, Map<Stri
     }
 
     /// Text that is no number stays as it is, and the broker refuses it by name.
-    private static String nearest(ConfigType type, String value) {
-        if (type instanceof ConfigType.Whole(var min, var max)
+    private static String nearest(TopicConfigType type, String value) {
+        if (type instanceof TopicConfigType.Whole(var min, var max)
                 && WHOLE.matcher(value).matches()) {
             return new BigInteger(value)
                     .max(BigInteger.valueOf(min))
                     .min(BigInteger.valueOf(max))
                     .toString();
         }
-        return type instanceof ConfigType.SomeOf
+        return type instanceof TopicConfigType.SomeOf
                 ? Arrays.stream(value.split(",")).map(String::strip).distinct().collect(Collectors.joining(","))
                 : value;
     }

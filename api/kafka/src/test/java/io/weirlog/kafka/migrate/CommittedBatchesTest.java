@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchValidator;
-import io.weirlog.log.BatchVerdict;
 import io.weirlog.log.LogConfig;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
@@ -171,7 +171,7 @@ class CommittedBatchesTest {
             for (var batch : made) {
                 assertEquals(next, RecordBatch.of(batch).baseOffset(), message);
                 assertInstanceOf(
-                        BatchVerdict.Valid.class,
+                        BatchCheckResult.Valid.class,
                         BatchValidator.validate(batch, LogConfig.defaults().importLimits()),
                         message);
                 next = RecordBatch.of(batch).nextOffset();

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.metadata.core.NewTopic;
-import io.weirlog.metadata.core.RequestId;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.internal.BrokerObservations;
@@ -83,7 +83,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
             TopicOpenings openings,
             BrokerReports reports,
             BrokerObservations observations,
-            Partitions partitions,
+            ReplicaManager partitions,
             RecordDeletions deletions,
             RecordSkips skips,
             NodeConfig.NewTopics newTopics,

@@ -1,7 +1,7 @@
 package io.weirlog.server.admin;
 
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
 import io.weirlog.server.explain.ClusterFinding;

@@ -2,8 +2,8 @@ package io.weirlog.server.admin;
 
 import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.QuotaKey;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;

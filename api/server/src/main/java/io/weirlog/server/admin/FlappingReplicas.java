@@ -4,7 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

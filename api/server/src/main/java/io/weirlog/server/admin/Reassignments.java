@@ -5,10 +5,10 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.ReassignmentPlan;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
@@ -31,9 +31,9 @@ final class Reassignments {
     private static final int REPLICAS_PER_REQUEST_MAX = 1_000;
 
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
 
-    Reassignments(TopicLookup topics, Partitions partitions) {
+    Reassignments(TopicLookup topics, ReplicaManager partitions) {
         this.topics = topics;
         this.partitions = partitions;
     }

@@ -7,9 +7,9 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.DeletionResult;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.DeletionResult;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.relay.LeaderQuery;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -39,14 +39,14 @@ public final class RecordDeletions {
     private static final long LEADER_MILLIS_MAX = 2_000;
 
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final StillLeading leading;
     private final Executor executor;
     private final Optional<Relay> relay;
 
     /// @param executor where answers are sent: the partitions' owners have no time for that
     /// @param relay the way to other leaders; empty where other brokers call: what they ask for goes no further
-    public RecordDeletions(TopicLookup topics, Partitions partitions, Executor executor, Optional<Relay> relay) {
+    public RecordDeletions(TopicLookup topics, ReplicaManager partitions, Executor executor, Optional<Relay> relay) {
         this.topics = topics;
         this.partitions = partitions;
         this.leading = new StillLeading(partitions);

@@ -2,7 +2,7 @@ package io.weirlog.server.admin;
 
 import io.grpc.Status;
 import io.weirlog.metadata.MetadataUnavailableException;
-import io.weirlog.metadata.core.MetadataReply;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;

@@ -1,17 +1,17 @@
 package io.weirlog.server.admin;
 
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.command.MetadataCommand.CreateTopic;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.ConfigRules;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.LenientConfigs;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataCommand.AlterTopicConfigs;
-import io.weirlog.metadata.core.MetadataCommand.CreateTopic;
-import io.weirlog.metadata.core.NewTopic;
-import io.weirlog.metadata.core.RequestId;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.metadata.core.TopicRef;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CreateTopicRequest;

@@ -1,11 +1,11 @@
 package io.weirlog.server.admin;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.ConfigEntry;
 import io.weirlog.v1.Partition;
@@ -15,9 +15,9 @@ import io.weirlog.v1.TopicSummary;
 /// Describes topics: the metadata, and beside them what this broker's own replicas know.
 final class TopicDescriptions {
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
 
-    TopicDescriptions(TopicLookup topics, Partitions partitions) {
+    TopicDescriptions(TopicLookup topics, ReplicaManager partitions) {
         this.topics = topics;
         this.partitions = partitions;
     }

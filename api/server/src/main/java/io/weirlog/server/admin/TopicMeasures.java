@@ -6,7 +6,7 @@ import io.weirlog.internal.v1.ObserveBrokerResponse;
 import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.TopicObservation;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.explain.PartitionCauses;
 import io.weirlog.server.internal.BrokerObservations;
 import io.weirlog.server.internal.Inquiry;

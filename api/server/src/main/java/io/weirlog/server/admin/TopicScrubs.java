@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.internal.BrokerObservations;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;

@@ -8,7 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.QuotaKey;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.Routes;
@@ -43,7 +43,7 @@ public final class ConsumerApi implements AutoCloseable {
     private final NodeFacts facts;
     private final OpenStreams openStreams;
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final PartitionReader reader;
     private final Subscriptions subscriptions;
     private final OffsetLookups offsets;
@@ -61,7 +61,7 @@ public final class ConsumerApi implements AutoCloseable {
             NodeFacts facts,
             OpenStreams openStreams,
             TopicLookup topics,
-            Partitions partitions,
+            ReplicaManager partitions,
             Executor executor,
             Optional<Relay> relay,
             RequestMemory unreadMemory,

@@ -1,7 +1,7 @@
 package io.weirlog.server.consume;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.v1.StartPosition;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class Cursor {
     /// A read here has been validated since its start or its last seek.
     boolean validated;
     /// Woken when there is more than was sent.
-    Partitions.@Nullable Watch watch;
+    ReplicaManager.@Nullable Watch watch;
     /// Another broker, which leads the partition, sends it.
     @Nullable
     RemoteReading remote;

@@ -1,6 +1,6 @@
 package io.weirlog.server.consume;
 
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.FetchResponse;
 import io.weirlog.wire.Framed;
@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// One Fetch: reads all its partitions at once, and where that is less than the reader wants, waits for more and
 /// reads again. Everything happens on one sequential executor.
 final class FetchCall {
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final FetchReader reader;
     private final FetchTask task;
     private final Optional<Runnable> elsewhere;
-    private final List<Partitions.Watch> watches = new ArrayList<>();
+    private final List<ReplicaManager.Watch> watches = new ArrayList<>();
     private @Nullable ScheduledFuture<?> timer;
     private boolean answered;
     private boolean timedOut;
 
     /// @param elsewhere takes the call over if the partitions turn out to be led by others; empty: it is answered
     ///     so
-    FetchCall(Partitions partitions, FetchReader reader, FetchTask task, Optional<Runnable> elsewhere) {
+    FetchCall(ReplicaManager partitions, FetchReader reader, FetchTask task, Optional<Runnable> elsewhere) {
         this.partitions = partitions;
         this.reader = reader;
         this.task = task;
@@ -110,7 +110,7 @@ final class FetchCall {
     }
 
     private void closeWatches() {
-        watches.forEach(Partitions.Watch::close);
+        watches.forEach(ReplicaManager.Watch::close);
         watches.clear();
     }
 }

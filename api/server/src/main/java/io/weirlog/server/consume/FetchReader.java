@@ -1,7 +1,7 @@
 package io.weirlog.server.consume;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.request.AbortedBatches;
 import io.weirlog.server.request.RecordCodec;
 import io.weirlog.server.request.SlicePayload;
@@ -198,7 +198,7 @@ final class FetchReader {
     }
 
     /// Wakes once there is more than was read here.
-    Partitions.Watch watch(Partitions partitions, FetchedEntry entry, Runnable wake) {
+    ReplicaManager.Watch watch(ReplicaManager partitions, FetchedEntry entry, Runnable wake) {
         var found = entry.partition();
         var id = topics.image()
                 .topic(found.getTopic())

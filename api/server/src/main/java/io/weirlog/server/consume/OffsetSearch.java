@@ -4,7 +4,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.TimestampAndOffset;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -11,8 +11,8 @@ import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.storage.SystemLimitException;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.request.LogBudget;
 import io.weirlog.server.request.StillLeading;
 import io.weirlog.v1.Leader;
@@ -40,11 +40,11 @@ public final class PartitionReads {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReads.class);
     private static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
 
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final StillLeading leading;
     private final LogBudget budget = new LogBudget(FAILURES_LOGGED_PER_MINUTE_MAX, Duration.ofMinutes(1));
 
-    public PartitionReads(Partitions partitions) {
+    public PartitionReads(ReplicaManager partitions) {
         this.partitions = partitions;
         this.leading = new StillLeading(partitions);
     }

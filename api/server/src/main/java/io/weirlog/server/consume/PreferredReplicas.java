@@ -1,7 +1,7 @@
 package io.weirlog.server.consume;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.BrokerImage;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.PreferredReplica;
 import java.util.Optional;

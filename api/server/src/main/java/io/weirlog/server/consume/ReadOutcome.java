@@ -11,7 +11,7 @@ public sealed interface ReadOutcome {
     /// @param slice whole batches, possibly none; the first may begin before the offset that was asked for. The
     ///     receiver closes it
     /// @param highWatermark the one that bounded the read: a reader who has everything waits until it rises
-    ///     ([io.weirlog.replication.Partitions#watch])
+    ///     ([io.weirlog.replication.ReplicaManager#watch])
     /// @param toldWatermark the one to tell clients: that of a new leader lags for a moment, and must not seem to
     ///     go back (KIP-207)
     /// @param lastStableOffset what is before it is decided; never after `highWatermark`

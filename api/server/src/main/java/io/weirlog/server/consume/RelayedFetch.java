@@ -2,7 +2,7 @@ package io.weirlog.server.consume;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.relay.Routes;
@@ -51,7 +51,7 @@ final class RelayedFetch {
     private static final long LEADER_MILLIS_MIN = 1_000;
 
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final FetchReader reader;
     private final FetchTask task;
     private final Relay relay;
@@ -61,7 +61,7 @@ final class RelayedFetch {
     /// Partitions of which this broker's own replica could not serve the reader after all.
     private final Set<Integer> notHere = new HashSet<>();
 
-    private final List<Partitions.Watch> watches = new ArrayList<>();
+    private final List<ReplicaManager.Watch> watches = new ArrayList<>();
     private final List<CompletableFuture<?>> asked = new ArrayList<>();
     private boolean waiting;
     /// Of the newest look at all: what an earlier one found is passed by.
@@ -71,7 +71,7 @@ final class RelayedFetch {
 
     RelayedFetch(
             TopicLookup topics,
-            Partitions partitions,
+            ReplicaManager partitions,
             FetchReader reader,
             FetchTask task,
             Relay relay,
@@ -111,7 +111,7 @@ final class RelayedFetch {
 
     private void stopWaiting() {
         waiting = false;
-        watches.forEach(Partitions.Watch::close);
+        watches.forEach(ReplicaManager.Watch::close);
         watches.clear();
         asked.forEach(each -> each.cancel(false));
         asked.clear();

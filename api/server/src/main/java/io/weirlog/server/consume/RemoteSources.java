@@ -2,7 +2,7 @@ package io.weirlog.server.consume;
 
 import io.grpc.Context;
 import io.weirlog.common.BrokerId;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.server.request.TopicLookup;
@@ -38,7 +38,7 @@ final class RemoteSources implements AutoCloseable {
     private boolean closed;
 
     /// What all streams have in common.
-    record Means(Relay relay, TopicLookup topics, Partitions partitions, DataPlane methods) {}
+    record Means(Relay relay, TopicLookup topics, ReplicaManager partitions, DataPlane methods) {}
 
     /// The client's stream.
     ///

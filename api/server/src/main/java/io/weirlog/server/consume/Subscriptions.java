@@ -2,8 +2,8 @@ package io.weirlog.server.consume;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.replication.Partitions;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.request.TopicLookup;
@@ -29,10 +29,10 @@ final class Subscriptions {
     private static final int TOPIC_ID_BYTES = 16;
 
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final StartPositions positions;
 
-    Subscriptions(TopicLookup topics, Partitions partitions, StartPositions positions) {
+    Subscriptions(TopicLookup topics, ReplicaManager partitions, StartPositions positions) {
         this.topics = topics;
         this.partitions = partitions;
         this.positions = positions;
@@ -196,7 +196,7 @@ final class Subscriptions {
     }
 
     /// Wakes a reader that has everything which it may read for now.
-    Partitions.Watch watch(Cursor cursor, ReadOutcome.Data found, Runnable wake) {
+    ReplicaManager.Watch watch(Cursor cursor, ReadOutcome.Data found, Runnable wake) {
         return switch (cursor.isolation) {
             case READ_UNCOMMITTED -> partitions.watch(cursor.id, found.highWatermark(), wake);
             case READ_COMMITTED -> partitions.watchStable(cursor.id, found.lastStableOffset(), wake);

@@ -6,7 +6,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -3,14 +3,14 @@ package io.weirlog.server.coordinator;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.AppendCommand;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.partition.PartitionView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The partitions of internal topics on this broker, as coordinators need them. See [Partitions] for each.
+/// The partitions of internal topics on this broker, as coordinators need them. See [ReplicaManager] for each.
 public interface CoordinatorPartitions {
     Optional<PartitionView> view(TopicPartition partition);
 
@@ -26,7 +26,7 @@ public interface CoordinatorPartitions {
     /// Whether this broker still led the partition in `epoch` when this was called.
     CompletableFuture<Boolean> confirmLeader(TopicPartition partition, LeaderEpoch epoch, Duration timeout);
 
-    static CoordinatorPartitions of(Partitions partitions) {
+    static CoordinatorPartitions of(ReplicaManager partitions) {
         return new CoordinatorPartitions() {
             @Override
             public Optional<PartitionView> view(TopicPartition partition) {

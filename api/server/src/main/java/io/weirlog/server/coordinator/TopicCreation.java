@@ -1,9 +1,9 @@
 package io.weirlog.server.coordinator;
 
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.metadata.core.RejectReason;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.request.TopicLookup;
 import java.util.Optional;
 import java.util.OptionalLong;

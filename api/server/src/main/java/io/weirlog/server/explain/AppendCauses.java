@@ -1,7 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

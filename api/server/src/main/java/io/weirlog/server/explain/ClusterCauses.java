@@ -1,8 +1,8 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.BrokerImage;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.internal.BrokerReport;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
 import io.weirlog.metadata.access.AccessExplanation;
 import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.internal.BrokerReport;
 import io.weirlog.server.security.FixedRights;

@@ -1,8 +1,8 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.replication.core.ReplicaLag;
+import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.internal.LogEnd;
 import io.weirlog.server.produce.RefusedAppends;
 import io.weirlog.server.request.SlowestAppends;

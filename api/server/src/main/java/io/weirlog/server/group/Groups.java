@@ -4,9 +4,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.replication.MarkerOutcome;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.MarkerAppendResult;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.consume.GroupPort;
 import io.weirlog.server.coordinator.CoordinatorCalls;
@@ -62,7 +62,7 @@ public final class Groups implements AutoCloseable {
     public Groups(
             GroupConfig config,
             TopicLookup topics,
-            Partitions partitions,
+            ReplicaManager partitions,
             MetadataClient metadata,
             TopicOpenings openings,
             Ways ways,
@@ -135,12 +135,12 @@ public final class Groups implements AutoCloseable {
     public record Ways(Relay relay, LogEnds ends) {}
 
     /// Ends a producer's transaction for the groups in a partition of `__offsets` that this broker coordinates:
-    /// their offsets are committed with it, or dropped. As [Partitions#appendMarker], but what is done is
+    /// their offsets are committed with it, or dropped. As [ReplicaManager#appendMarker], but what is done is
     /// `AlreadyWritten`.
     ///
     /// @param epochRises does not matter here: the marker has the number of its transaction
     /// @param deadlineNanos on the clock of [System#nanoTime]
-    public CompletableFuture<MarkerOutcome> endOffsets(
+    public CompletableFuture<MarkerAppendResult> endOffsets(
             int partition, TransactionMarker marker, boolean epochRises, long deadlineNanos) {
         return ends.end(partition, marker, deadlineNanos);
     }

@@ -1,8 +1,8 @@
 package io.weirlog.server.group;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -28,7 +28,7 @@ final class KnownEnds {
         this.replicas = replicas;
     }
 
-    static KnownEnds of(Partitions partitions) {
+    static KnownEnds of(ReplicaManager partitions) {
         return new KnownEnds(partition -> partitions
                 .view(partition)
                 .map(view -> switch (view) {

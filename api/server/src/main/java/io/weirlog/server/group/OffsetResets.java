@@ -1,7 +1,7 @@
 package io.weirlog.server.group;
 
 import io.weirlog.common.Offset;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.group.core.GroupReply;
 import io.weirlog.server.group.core.GroupRequest;

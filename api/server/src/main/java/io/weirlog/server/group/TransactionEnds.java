@@ -2,7 +2,7 @@ package io.weirlog.server.group;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker;
-import io.weirlog.replication.MarkerOutcome;
+import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.group.core.GroupReply;
@@ -22,20 +22,20 @@ final class TransactionEnds {
     }
 
     /// See [Groups#endOffsets].
-    CompletableFuture<MarkerOutcome> end(int partition, TransactionMarker marker, long deadlineNanos) {
+    CompletableFuture<MarkerAppendResult> end(int partition, TransactionMarker marker, long deadlineNanos) {
         var topic = OffsetsTopic.in(topics.image());
         if (topic.isEmpty()) {
-            return CompletableFuture.completedFuture(new MarkerOutcome.NotLeader());
+            return CompletableFuture.completedFuture(new MarkerAppendResult.NotLeader());
         }
         return end(coordinators, new TopicPartition(topic.get().id(), partition), marker)
                 .completeOnTimeout(
-                        new MarkerOutcome.Unknown(),
+                        new MarkerAppendResult.Unknown(),
                         Math.max(0, deadlineNanos - System.nanoTime()),
                         TimeUnit.NANOSECONDS);
     }
 
     /// As above, as long as it takes.
-    static CompletableFuture<MarkerOutcome> end(
+    static CompletableFuture<MarkerAppendResult> end(
             Coordinators<GroupRequest, GroupReply> coordinators, TopicPartition partition, TransactionMarker marker) {
         var commits = switch (marker.outcome()) {
             case ABORT -> false;
@@ -45,15 +45,15 @@ final class TransactionEnds {
         return coordinators.ask(partition, request).thenApply(answer -> outcome(marker, answer));
     }
 
-    private static MarkerOutcome outcome(TransactionMarker marker, Answer<GroupReply> answer) {
+    private static MarkerAppendResult outcome(TransactionMarker marker, Answer<GroupReply> answer) {
         return switch (answer) {
             // If it was one when it was asked, it may have carried that out.
-            case Answer.NotCoordinator<GroupReply>() -> new MarkerOutcome.NotLeader();
+            case Answer.NotCoordinator<GroupReply>() -> new MarkerAppendResult.NotLeader();
             case Answer.Given<GroupReply>(GroupReply.TransactionEnded(var last)) ->
                 last == marker.coordinatorEpoch()
-                        ? new MarkerOutcome.AlreadyWritten()
-                        : new MarkerOutcome.CoordinatorFenced(last);
-            case Answer.Given<GroupReply>(var reply) -> new MarkerOutcome.Failed(reply.toString());
+                        ? new MarkerAppendResult.AlreadyWritten()
+                        : new MarkerAppendResult.CoordinatorFenced(last);
+            case Answer.Given<GroupReply>(var reply) -> new MarkerAppendResult.Failed(reply.toString());
         };
     }
 }

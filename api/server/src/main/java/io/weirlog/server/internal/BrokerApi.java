@@ -19,7 +19,7 @@ import io.weirlog.internal.v1.ScrubReplicasResponse;
 import io.weirlog.internal.v1.SkipLostRequest;
 import io.weirlog.internal.v1.SkipLostResponse;
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Broker;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.wire.Problems;
@@ -36,7 +36,7 @@ public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
     private final NodeIdentity identity;
     private final MetadataFeed feed;
     private final Broker broker;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final OwnReport report;
     private final OwnObservations observations;
 
@@ -44,7 +44,7 @@ public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
             NodeIdentity identity,
             MetadataFeed feed,
             Broker broker,
-            Partitions partitions,
+            ReplicaManager partitions,
             OwnReport report,
             OwnObservations observations) {
         this.identity = identity;

@@ -2,10 +2,10 @@ package io.weirlog.server.internal;
 
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.FeatureGate;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.metadata.core.RequestId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,11 +1,11 @@
 package io.weirlog.server.internal;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.QuorumRole;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

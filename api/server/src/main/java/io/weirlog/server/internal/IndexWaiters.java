@@ -2,7 +2,7 @@ package io.weirlog.server.internal;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

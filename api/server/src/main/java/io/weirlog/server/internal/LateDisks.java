@@ -3,9 +3,9 @@ package io.weirlog.server.internal;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.controller.DiskDelay;
-import io.weirlog.replication.DiskWatch;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.DiskHealth;
+import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.server.Broker;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class LateDisks implements BrokerLife.Subject {
     private static final long BAR_MILLIS = 3_000;
 
     private final Broker broker;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final Map<Path, DiskWatch> directories;
     private final LongSupplier nowMillis;
     private final Executor executor;
@@ -38,7 +38,7 @@ public final class LateDisks implements BrokerLife.Subject {
     /// @param executor runs one task at a time. A task may wait for the thread that follows the metadata
     public LateDisks(
             Broker broker,
-            Partitions partitions,
+            ReplicaManager partitions,
             Map<Path, DiskWatch> directories,
             LongSupplier nowMillis,
             Executor executor) {

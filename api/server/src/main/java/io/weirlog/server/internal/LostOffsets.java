@@ -5,15 +5,15 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.SkipLostRequest;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.replication.Partitions;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.replication.ReplicaManager;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /// Brings an operator's consent to skip lost offsets to all replicas of a partition.
-public record LostOffsets(NodeIdentity identity, Partitions partitions, Inquiry inquiry) {
-    /// Returns what each replica that answered gives up; see [Partitions#skipLost].
+public record LostOffsets(NodeIdentity identity, ReplicaManager partitions, Inquiry inquiry) {
+    /// Returns what each replica that answered gives up; see [ReplicaManager#skipLost].
     public CompletableFuture<SortedMap<BrokerId, List<OffsetRange>>> skip(
             MetadataImage image, TopicPartition id, OffsetRange within) {
         var replicas = image.partition(id).map(PartitionImage::replicas).orElseGet(List::of);

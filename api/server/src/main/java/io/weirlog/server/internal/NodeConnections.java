@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import io.netty.channel.ChannelOption;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.tls.NodeTls;
 import java.time.Duration;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.weirlog.internal.v1.ObserveBrokerResponse;
 import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.TopicObservation;
 import io.weirlog.log.ScrubFinding;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.DiskReserve;
 import io.weirlog.server.TopicRates;
 import io.weirlog.server.request.ConnectedClients;
@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 public final class OwnObservations {
     private static final int CLIENTS_MAX = 1_000;
 
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final DiskReserve reserve;
     private final TopicRates rates;
     private final ConnectedClients clients;
 
-    public OwnObservations(Partitions partitions, DiskReserve reserve, TopicRates rates, ConnectedClients clients) {
+    public OwnObservations(ReplicaManager partitions, DiskReserve reserve, TopicRates rates, ConnectedClients clients) {
         this.partitions = partitions;
         this.reserve = reserve;
         this.rates = rates;
@@ -52,7 +52,7 @@ public final class OwnObservations {
         return response.build();
     }
 
-    /// See [io.weirlog.replication.Scrubber#request].
+    /// See [io.weirlog.replication.scrub.Scrubber#request].
     BrokerScrub scrub(UUID id, TopicId topic, List<Integer> numbers) {
         var progress = partitions.scrubber().request(id, topic, numbers);
         var scrub = BrokerScrub.newBuilder()

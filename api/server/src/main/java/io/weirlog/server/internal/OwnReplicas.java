@@ -4,11 +4,11 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.replication.PartitionStatus;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.ReplicaLag;
+import io.weirlog.replication.partition.PartitionStatus;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.internal.ReplicaReport.End;
 import io.weirlog.server.internal.ReplicaReport.Outage;
 import io.weirlog.server.produce.RefusedAppends;
@@ -36,13 +36,13 @@ public final class OwnReplicas {
     private static final int FAILED_MAX = 100;
 
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final Appends appends;
 
     /// What became of the latest appends.
     public record Appends(RefusedAppends refused, SlowestAppends slowest) {}
 
-    OwnReplicas(TopicLookup topics, Partitions partitions, Appends appends) {
+    OwnReplicas(TopicLookup topics, ReplicaManager partitions, Appends appends) {
         this.topics = topics;
         this.partitions = partitions;
         this.appends = appends;

@@ -5,8 +5,8 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.DiskReserve;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.request.TopicLookup;
@@ -23,7 +23,7 @@ public final class OwnReport {
     private static final int EPOCHS_MAX = 64;
 
     private final BrokerId self;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final DiskReserve reserve;
     private final Coordinators<?, ?> groups;
     private final OwnReplicas replicas;
@@ -32,7 +32,7 @@ public final class OwnReport {
     /// @param appends what became of the latest ones
     public OwnReport(
             TopicLookup topics,
-            Partitions partitions,
+            ReplicaManager partitions,
             DiskReserve reserve,
             Coordinators<?, ?> groups,
             OwnReplicas.Appends appends,

@@ -2,9 +2,9 @@ package io.weirlog.server.internal;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.replication.BadInput;
-import io.weirlog.replication.Partitions;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.BadInput;
 import io.weirlog.server.request.TopicLookup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +26,9 @@ final class OwnVitals {
 
     private final MeterRegistry registry;
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
 
-    OwnVitals(MeterRegistry registry, TopicLookup topics, Partitions partitions) {
+    OwnVitals(MeterRegistry registry, TopicLookup topics, ReplicaManager partitions) {
         this.registry = registry;
         this.topics = topics;
         this.partitions = partitions;

@@ -16,7 +16,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.codec.EventCodec;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.SnapshotCodec;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.wire.Problems;
 import java.io.ByteArrayOutputStream;

@@ -8,7 +8,7 @@ import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.internal.v1.ReadForRepairResponse;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.tls.NodeTls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.AwaitTopicRequest;
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Broker;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,10 +5,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.log.CleanerStats;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
 import io.weirlog.replication.RecoveryState;
-import io.weirlog.replication.ScrubStats;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.scrub.ScrubStats;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -22,14 +22,14 @@ import java.util.function.ToLongFunction;
 /// How a broker's own partitions are doing: their disks, their recovery, their compaction.
 final class BrokerMeters implements AutoCloseable {
     private final MeterRegistry registry;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final List<Meter> meters = new ArrayList<>();
 
-    BrokerMeters(MeterRegistry registry, Partitions partitions) {
+    BrokerMeters(MeterRegistry registry, ReplicaManager partitions) {
         this.registry = registry;
         this.partitions = partitions;
         partitions.dataDirectories().keySet().forEach(this::directory);
-        gauge("weirlog.partitions", "Partitions that the broker holds", Partitions::size);
+        gauge("weirlog.partitions", "Partitions that the broker holds", ReplicaManager::size);
         gauge("weirlog.partitions.leading", "Partitions that the broker leads", held -> count(held, View.LEADING));
         gauge("weirlog.partitions.failed", "Partitions out of service here", held -> count(held, View.FAILED));
         recovery();
@@ -42,7 +42,7 @@ final class BrokerMeters implements AutoCloseable {
         OTHER
     }
 
-    private static long count(Partitions held, View wanted) {
+    private static long count(ReplicaManager held, View wanted) {
         return held.views().stream().filter(view -> of(view) == wanted).count();
     }
 
@@ -169,13 +169,13 @@ final class BrokerMeters implements AutoCloseable {
         counter("weirlog.log.cleaner." + name, description, held -> value.applyAsLong(held.cleanerStats()));
     }
 
-    private void counter(String name, String description, ToDoubleFunction<Partitions> value) {
+    private void counter(String name, String description, ToDoubleFunction<ReplicaManager> value) {
         meters.add(FunctionCounter.builder(name, partitions, value)
                 .description(description)
                 .register(registry));
     }
 
-    private void gauge(String name, String description, ToDoubleFunction<Partitions> value) {
+    private void gauge(String name, String description, ToDoubleFunction<ReplicaManager> value) {
         meters.add(
                 Gauge.builder(name, partitions, value).description(description).register(registry));
     }

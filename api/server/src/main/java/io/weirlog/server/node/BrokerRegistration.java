@@ -1,14 +1,14 @@
 package io.weirlog.server.node;
 
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.metadata.core.RejectReason;
-import io.weirlog.metadata.core.RequestId;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import java.io.IOException;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// @param listeners where the broker is reached, by the names of its listeners
 /// @param directories the ids of its data directories that can be used
 /// @param generations that those directories had at the start, by their ids
-/// @param pageCache see [io.weirlog.replication.Partitions#pageCacheId]; empty where the machine does not name its
+/// @param pageCache see [io.weirlog.replication.ReplicaManager#pageCacheId]; empty where the machine does not name its
 ///     runs
 /// @param stopping at 0 once the node stops, which ends the waiting
 record BrokerRegistration(

@@ -4,12 +4,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.storage.FileStorage;
-import io.weirlog.replication.DataDirectory;
-import io.weirlog.replication.DiskWatch;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.PartitionsConfig;
-import io.weirlog.replication.ReplicationClock;
-import io.weirlog.replication.TimedStorage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskWatch;
+import io.weirlog.replication.directory.TimedStorage;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.Broker;
 import io.weirlog.server.DiskReserve;
 import io.weirlog.server.NodeStartException;
@@ -40,7 +40,7 @@ final class BrokerStorage implements AutoCloseable {
     private final DiskReserve reserve;
     private final BufferSource buffers = new PooledBuffers();
     private final StreamThreads streamThreads = parts.opened(new StreamThreads());
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final BrokerId self;
     private final NodeMetadata metadata;
     private final Map<Path, DiskWatch> watches = new LinkedHashMap<>();
@@ -72,10 +72,10 @@ final class BrokerStorage implements AutoCloseable {
                     streamThreads,
                     NodeBroker.STORED_MESSAGE_BYTES_MAX,
                     buffers));
-            partitions = parts.opened(new Partitions(
+            partitions = parts.opened(new ReplicaManager(
                     config.nodeId(),
                     new TimedStorage(new FileStorage(), this::watchOf),
-                    new PartitionsConfig(
+                    new ReplicaManagerConfig(
                             folders.directories(),
                             config.limits().shards(),
                             SHARD_INBOX_APPENDS_MAX,
@@ -121,7 +121,7 @@ final class BrokerStorage implements AutoCloseable {
         return streamThreads;
     }
 
-    Partitions partitions() {
+    ReplicaManager partitions() {
         return partitions;
     }
 

@@ -1,6 +1,6 @@
 package io.weirlog.server.node;
 
-import io.weirlog.replication.DataDirectory;
+import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.internal.NodeIdentity;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.weirlog.replication.DiskWatch;
 import io.weirlog.replication.core.DiskHealth;
+import io.weirlog.replication.directory.DiskWatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

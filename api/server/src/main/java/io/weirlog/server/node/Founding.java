@@ -3,7 +3,7 @@ package io.weirlog.server.node;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.internal.FirstStart;

@@ -1,15 +1,15 @@
 package io.weirlog.server.node;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.MetadataEvent;
-import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.metadata.core.RequestId;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.config.NodeConfig;
 import java.time.Duration;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.weirlog.replication.Handover;
+import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.server.Broker;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.Arrivals;
@@ -145,7 +145,7 @@ final class GrpcListener implements ClientListener {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
             var service = call.getMethodDescriptor().getServiceName();
-            return ProducerServiceGrpc.SERVICE_NAME.equals(service) ? Handover::within : null;
+            return ProducerServiceGrpc.SERVICE_NAME.equals(service) ? CallerRunsExecutor::within : null;
         }
     }
 

@@ -3,7 +3,7 @@ package io.weirlog.server.node;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AuthMode;

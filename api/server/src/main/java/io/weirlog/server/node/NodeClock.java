@@ -4,7 +4,7 @@ import io.weirlog.log.RetentionClock;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

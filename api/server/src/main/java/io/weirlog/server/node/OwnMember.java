@@ -1,9 +1,9 @@
 package io.weirlog.server.node;
 
-import io.weirlog.metadata.MetadataQuorum;
 import io.weirlog.metadata.QuorumRole;
-import io.weirlog.replication.DiskWatch;
+import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.replication.core.DiskHealth;
+import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.server.internal.RemoteFeed;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.weirlog.metadata.Endpoint;
-import io.weirlog.metadata.FormerState;
-import io.weirlog.metadata.MetadataQuorum;
+import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
@@ -31,19 +31,19 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     Optional<MetadataQuorum> start(MeterRegistry meters) throws NodeStartException {
         var former = formerState();
         if (!config.is(Role.CONTROLLER)) {
-            if (former == FormerState.VOTER) {
+            if (former == PreviousVoterState.VOTER) {
                 throw new NodeStartException("this node is a controller, by its folder " + directory
                         + ", but its roles do not say so: the metadata could lose their majority. Put 'controller' back"
                         + " into roles and start it, then: weirlog controller remove " + config.nodeId()
                         + " (if it was removed while it was down, move that folder away)");
             }
-            if (former == FormerState.REMOVED) {
+            if (former == PreviousVoterState.REMOVED) {
                 putAside();
             }
             return Optional.empty();
         }
         var founders = config.cluster().controllers();
-        boolean forms = former != FormerState.NONE
+        boolean forms = former != PreviousVoterState.NONE
                 || !config.isFounderOfSeveral()
                 || new Founding(config, tls, executor).awaitForms();
         try {
@@ -60,7 +60,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         }
     }
 
-    private FormerState formerState() throws NodeStartException {
+    private PreviousVoterState formerState() throws NodeStartException {
         try {
             return MetadataQuorum.formerState(directory);
         } catch (IOException e) {

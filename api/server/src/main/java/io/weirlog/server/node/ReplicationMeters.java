@@ -8,12 +8,12 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.OffsetRange;
-import io.weirlog.replication.BadInput;
-import io.weirlog.replication.PartitionStatus;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.ReplicaDamage;
-import io.weirlog.replication.ReplicationStats;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.ReplicaLag;
+import io.weirlog.replication.partition.BadInput;
+import io.weirlog.replication.partition.PartitionStatus;
+import io.weirlog.replication.partition.ReplicaDamage;
+import io.weirlog.replication.partition.ReplicationStats;
 import io.weirlog.server.ChangingGauge;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class ReplicationMeters implements AutoCloseable {
     };
 
     private final MeterRegistry registry;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final boolean perPartition;
     private final List<Meter> meters = new ArrayList<>();
     private final List<ChangingGauge> changing = new ArrayList<>();
@@ -62,7 +62,7 @@ final class ReplicationMeters implements AutoCloseable {
     private final ChangingGauge partitionBytes;
 
     /// @param perPartition whether each partition's size is told, beside the topics'
-    ReplicationMeters(MeterRegistry registry, Partitions partitions, boolean perPartition) {
+    ReplicationMeters(MeterRegistry registry, ReplicaManager partitions, boolean perPartition) {
         this.registry = registry;
         this.partitions = partitions;
         this.perPartition = perPartition;

@@ -1,7 +1,7 @@
 package io.weirlog.server.node;
 
 import io.grpc.StatusRuntimeException;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.internal.NodeConnections;
 import io.weirlog.v1.AddControllerRequest;

@@ -4,8 +4,8 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.handler.ssl.SslContext;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.consume.PartitionReads;
@@ -72,7 +72,7 @@ public record ServedBroker(
             ProducerIds producerIds,
             BatchAppends appends,
             PartitionReads reads,
-            Partitions partitions,
+            ReplicaManager partitions,
             LocalGroups groups,
             LocalTransactions transactions) {
         /// The services, called on behalf of that client.

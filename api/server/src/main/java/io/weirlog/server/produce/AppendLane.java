@@ -2,8 +2,8 @@ package io.weirlog.server.produce;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.relay.Routes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -157,9 +157,9 @@ record AppendOrder(
                 id,
                 bytes,
                 switch (acks) {
-                    case ACKS_NONE -> io.weirlog.replication.Acks.NONE;
-                    case ACKS_LEADER -> io.weirlog.replication.Acks.LEADER;
-                    case ACKS_ALL, ACKS_UNSPECIFIED, UNRECOGNIZED -> io.weirlog.replication.Acks.ALL;
+                    case ACKS_NONE -> io.weirlog.replication.append.Acks.NONE;
+                    case ACKS_LEADER -> io.weirlog.replication.append.Acks.LEADER;
+                    case ACKS_ALL, ACKS_UNSPECIFIED, UNRECOGNIZED -> io.weirlog.replication.append.Acks.ALL;
                 },
                 expectedBaseOffset.isPresent()
                         ? Optional.of(new Offset(expectedBaseOffset.getAsLong()))

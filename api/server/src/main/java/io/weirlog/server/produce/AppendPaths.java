@@ -4,7 +4,7 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.TopicLookup;

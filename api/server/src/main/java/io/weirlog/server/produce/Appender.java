@@ -1,10 +1,10 @@
 package io.weirlog.server.produce;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.TopicSettings;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.server.request.ClientIdentity;

@@ -2,7 +2,7 @@ package io.weirlog.server.produce;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.Acks;
+import io.weirlog.replication.append.Acks;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.wire.ReceivedPayload;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Optional;
 /// @param peer whose share of the request memory the batch counts for; empty: nobody's
 /// @param transactionalId of the producer, if the batch belongs to a transaction
 /// @param joins whether that makes the partition a part of the transaction; else it must be one already
-/// @param startsAnywhere see [io.weirlog.replication.AppendCommand#startsAnywhere]
+/// @param startsAnywhere see [io.weirlog.replication.append.AppendCommand#startsAnywhere]
 public record BatchAppend(
         TopicPartition id,
         ReceivedPayload batch,

@@ -1,13 +1,13 @@
 package io.weirlog.server.produce;
 
-import io.weirlog.log.BatchVerdict;
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.TopicSettings;
 import io.weirlog.server.produce.BatchChecks.Shortage;
@@ -40,7 +40,7 @@ public final class BatchAppends {
     public BatchAppends(
             MetadataFeed metadata,
             TopicSettings settings,
-            Partitions partitions,
+            ReplicaManager partitions,
             ProducerApi.Surroundings surroundings,
             OpenTransactions transactions) {
         this.metadata = metadata;
@@ -65,8 +65,8 @@ public final class BatchAppends {
                 append.peer(), append.batch(), append.transactionalId().isPresent());
         if (foreign.isPresent()) {
             append.batch().close();
-            outcomes.accept(new BatchOutcome.Refused(new BatchRefusal.InvalidBatch(new BatchVerdict.Invalid(
-                    BatchVerdict.Reason.WRONG_PRODUCER, foreign.get().getMessage(), List.of()))));
+            outcomes.accept(new BatchOutcome.Refused(new BatchRefusal.InvalidBatch(new BatchCheckResult.Invalid(
+                    BatchCheckResult.Reason.WRONG_PRODUCER, foreign.get().getMessage(), List.of()))));
             return;
         }
         memory.take(append.peer(), append.batch().length());
@@ -164,8 +164,8 @@ public final class BatchAppends {
             return new Admission.Refused(new BatchRefusal.NodeMemoryFull());
         }
         return switch (verdict.get()) {
-            case BatchVerdict.Invalid invalid -> new Admission.Refused(new BatchRefusal.InvalidBatch(invalid));
-            case BatchVerdict.Valid valid -> {
+            case BatchCheckResult.Invalid invalid -> new Admission.Refused(new BatchRefusal.InvalidBatch(invalid));
+            case BatchCheckResult.Valid valid -> {
                 var header = RecordBatch.of(bytes);
                 if (header.isTransactional() != append.transactionalId().isPresent()) {
                     yield new Admission.Refused(new BatchRefusal.Transactional());

@@ -1,8 +1,8 @@
 package io.weirlog.server.produce;
 
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.BatchValidator;
-import io.weirlog.log.BatchVerdict;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
@@ -39,7 +39,7 @@ final class BatchChecks {
 
     /// @param peer for whom the batch takes memory
     /// @return empty if there is not enough memory for now
-    Optional<BatchVerdict> check(
+    Optional<BatchCheckResult> check(
             Optional<ClientIdentity> peer,
             ByteBuffer batch,
             BatchLimits limits,
@@ -64,13 +64,13 @@ final class BatchChecks {
                 && RecordBatch.of(batch).compressionId() != Compression.NONE.id();
     }
 
-    private static boolean isTooLarge(BatchVerdict verdict) {
-        return verdict instanceof BatchVerdict.Invalid invalid
-                && invalid.reason() == BatchVerdict.Reason.DECOMPRESSED_TOO_LARGE;
+    private static boolean isTooLarge(BatchCheckResult verdict) {
+        return verdict instanceof BatchCheckResult.Invalid invalid
+                && invalid.reason() == BatchCheckResult.Reason.DECOMPRESSED_TOO_LARGE;
     }
 
     /// @param exceedingMax up to which size the room is taken even if it is not there, in bytes
-    private Optional<BatchVerdict> unpack(
+    private Optional<BatchCheckResult> unpack(
             Optional<ClientIdentity> peer,
             ByteBuffer batch,
             BatchLimits limits,
@@ -102,7 +102,7 @@ final class BatchChecks {
         return memory.tryAcquire(peer, bytes) == RequestMemory.Room.TAKEN;
     }
 
-    private static Optional<BatchVerdict> validated(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
+    private static Optional<BatchCheckResult> validated(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
         try {
             return Optional.of(BatchValidator.validate(batch, limits, bounds));
         } catch (OutOfMemoryError e) {

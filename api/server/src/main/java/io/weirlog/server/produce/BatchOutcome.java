@@ -1,6 +1,6 @@
 package io.weirlog.server.produce;
 
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendResult;
 
 /// What became of a batch that [BatchAppends] was given.
 public sealed interface BatchOutcome {

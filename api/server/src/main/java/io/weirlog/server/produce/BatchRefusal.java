@@ -1,11 +1,11 @@
 package io.weirlog.server.produce;
 
-import io.weirlog.log.BatchVerdict;
+import io.weirlog.log.BatchCheckResult;
 
 /// Why a batch was turned away before it reached its partition.
 public sealed interface BatchRefusal {
     /// The bytes are not a valid batch, or not one that the topic's settings allow: the verdict's reason says which.
-    record InvalidBatch(BatchVerdict.Invalid verdict) implements BatchRefusal {}
+    record InvalidBatch(BatchCheckResult.Invalid verdict) implements BatchRefusal {}
 
     /// The batch belongs to a transaction and the append names none, or the other way round.
     record Transactional() implements BatchRefusal {}

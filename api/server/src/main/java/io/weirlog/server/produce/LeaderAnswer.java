@@ -1,7 +1,7 @@
 package io.weirlog.server.produce;
 
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 
 /// What became of an append at the broker that it was sent to.
 sealed interface LeaderAnswer {

@@ -3,11 +3,11 @@ package io.weirlog.server.produce;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.replication.AppendCommand;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.DiskReserve;
 import io.weirlog.server.request.RequestWatch;
 import io.weirlog.server.request.StillLeading;
@@ -22,7 +22,7 @@ final class LocalAppends implements AppendRoute {
             new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(0)));
 
     private final MetadataFeed metadata;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final StillLeading leading;
     private final DiskReserve disk;
     private final RequestWatch watch;
@@ -32,7 +32,7 @@ final class LocalAppends implements AppendRoute {
 
     LocalAppends(
             MetadataFeed metadata,
-            Partitions partitions,
+            ReplicaManager partitions,
             ProducerApi.Surroundings surroundings,
             OpenTransactions transactions) {
         this.metadata = metadata;

@@ -8,7 +8,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
-import io.weirlog.replication.Acks;
+import io.weirlog.replication.append.Acks;
 import io.weirlog.server.produce.Passengers.Passenger;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;

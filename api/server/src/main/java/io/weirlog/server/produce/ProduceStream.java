@@ -3,7 +3,7 @@ package io.weirlog.server.produce;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.QuotaKey;
-import io.weirlog.replication.Handover;
+import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.request.OpenStreams;
 import io.weirlog.server.request.Origin;
@@ -221,7 +221,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         }
         watch.produced(
                 result.hasFailure() ? result.getFailure().getProblem().getCode() : 0, System.nanoTime() - begunNanos);
-        Handover.afterwards(this::requestOwed);
+        CallerRunsExecutor.afterwards(this::requestOwed);
     }
 
     /// Asks for as many requests as were answered, unless the client has stopped reading the answers. Not in the

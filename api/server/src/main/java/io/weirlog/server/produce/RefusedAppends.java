@@ -1,8 +1,8 @@
 package io.weirlog.server.produce;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.request.TopicLookup;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.weirlog.server.produce;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.InTransaction;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.InTransaction;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

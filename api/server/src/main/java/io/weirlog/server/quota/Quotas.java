@@ -6,7 +6,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.access.QuotaKey;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.internal.NodeConnections;
 import io.weirlog.server.internal.NodeIdentity;
 import io.weirlog.server.request.ServerProblems;

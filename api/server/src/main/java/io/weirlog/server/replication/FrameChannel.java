@@ -13,7 +13,7 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.weirlog.replication.Handover;
+import io.weirlog.replication.execution.CallerRunsExecutor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Queue;
@@ -113,7 +113,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             var begunNanos = System.nanoTime();
-            Handover.within(() -> context.fireChannelRead(message));
+            CallerRunsExecutor.within(() -> context.fireChannelRead(message));
             if (System.nanoTime() - begunNanos > QUICK_NANOS_MAX) {
                 context.flush();
             }
@@ -327,7 +327,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         ended = true;
         dropAll();
         if (toldOfEnd.compareAndSet(false, true)) {
-            Handover.within(() -> peer.ended(why));
+            CallerRunsExecutor.within(() -> peer.ended(why));
         }
     }
 }

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.internal.v1.FollowResponse;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToLeader;

@@ -4,10 +4,10 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.MetadataCommand;
-import io.weirlog.metadata.core.RequestId;
-import io.weirlog.replication.Generations;
+import io.weirlog.replication.directory.DirectoryGenerations;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -28,9 +28,9 @@ public record MetadataGenerations(
         Map<Path, UUID> directoryIds,
         MetadataClient metadata,
         Supplier<MetadataImage> image)
-        implements Generations.Registry {
+        implements DirectoryGenerations.Registry {
     /// The generations for a registration, by the ids of the directories.
-    public static Map<UUID, Long> found(Generations generations, Map<Path, UUID> directoryIds) {
+    public static Map<UUID, Long> found(DirectoryGenerations generations, Map<Path, UUID> directoryIds) {
         return generations.found().entrySet().stream()
                 .collect(Collectors.toMap(entry -> directoryIds.get(entry.getKey()), Map.Entry::getValue));
     }

@@ -14,7 +14,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weirlog.log.DelayedTasks;
-import io.weirlog.replication.Handover;
+import io.weirlog.replication.execution.CallerRunsExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +74,7 @@ public final class StreamThreads implements AutoCloseable {
     private static boolean schedule(EventLoopGroup group, Runnable task, long delayMillis) {
         for (var thread : group) {
             if (thread.inEventLoop()) {
-                var _ = thread.schedule(() -> Handover.within(task), delayMillis, TimeUnit.MILLISECONDS);
+                var _ = thread.schedule(() -> CallerRunsExecutor.within(task), delayMillis, TimeUnit.MILLISECONDS);
                 return true;
             }
         }

@@ -1,8 +1,8 @@
 package io.weirlog.server.request;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.AppendProgress;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendProgress;
+import io.weirlog.replication.append.AppendResult;
 import java.util.function.Consumer;
 
 /// How long an append takes on this broker, stage by stage, and then its result.

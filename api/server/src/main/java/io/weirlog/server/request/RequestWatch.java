@@ -13,7 +13,7 @@ import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;

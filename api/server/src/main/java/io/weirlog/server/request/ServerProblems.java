@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
-import io.weirlog.log.BatchVerdict;
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.v1.ErrorReason;
@@ -365,7 +365,7 @@ public final class ServerProblems {
         return text.length() <= 260 ? text : text.substring(0, 260) + "…";
     }
 
-    public static Problem invalidBatch(BatchVerdict.Invalid verdict) {
+    public static Problem invalidBatch(BatchCheckResult.Invalid verdict) {
         var reason = switch (verdict.reason()) {
             case WRONG_CRC -> ErrorReason.ERROR_REASON_BATCH_CORRUPT;
             case BATCH_TOO_LARGE, DECOMPRESSED_TOO_LARGE -> ErrorReason.ERROR_REASON_BATCH_TOO_LARGE;

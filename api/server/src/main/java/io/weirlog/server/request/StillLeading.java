@@ -2,7 +2,7 @@ package io.weirlog.server.request;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 public final class StillLeading {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
 
-    public StillLeading(Partitions partitions) {
+    public StillLeading(ReplicaManager partitions) {
         this.partitions = partitions;
     }
 

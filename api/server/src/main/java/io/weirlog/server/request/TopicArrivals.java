@@ -2,7 +2,7 @@ package io.weirlog.server.request;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -15,7 +15,7 @@ import io.weirlog.internal.v1.ReleaseProducerResponse;
 import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
 import io.weirlog.internal.v1.WriteMarkersRequest;
 import io.weirlog.internal.v1.WriteMarkersResponse;
-import io.weirlog.replication.MarkerOutcome;
+import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.request.ServerProblems;
@@ -101,7 +101,7 @@ public final class CoordinatorApi extends TransactionTranslation {
         }
     }
 
-    private static WriteMarkersResponse response(List<MarkerOutcome> outcomes) {
+    private static WriteMarkersResponse response(List<MarkerAppendResult> outcomes) {
         var response = WriteMarkersResponse.newBuilder();
         for (var outcome : outcomes) {
             response.addResults(MarkerResult.newBuilder()
@@ -111,15 +111,15 @@ public final class CoordinatorApi extends TransactionTranslation {
         return response.build();
     }
 
-    private static String whyNot(MarkerOutcome outcome) {
+    private static String whyNot(MarkerAppendResult outcome) {
         return switch (outcome) {
-            case MarkerOutcome.Written _,
-                    MarkerOutcome.AlreadyWritten _,
-                    MarkerOutcome.Late _,
-                    MarkerOutcome.CoordinatorFenced _ -> "";
-            case MarkerOutcome.NotLeader _ -> "the broker does not lead the partition";
-            case MarkerOutcome.Unknown _ -> "the replicas have not confirmed the marker in time";
-            case MarkerOutcome.Failed(var why) -> why;
+            case MarkerAppendResult.Written _,
+                    MarkerAppendResult.AlreadyWritten _,
+                    MarkerAppendResult.Late _,
+                    MarkerAppendResult.CoordinatorFenced _ -> "";
+            case MarkerAppendResult.NotLeader _ -> "the broker does not lead the partition";
+            case MarkerAppendResult.Unknown _ -> "the replicas have not confirmed the marker in time";
+            case MarkerAppendResult.Failed(var why) -> why;
         };
     }
 }

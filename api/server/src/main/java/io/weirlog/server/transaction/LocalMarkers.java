@@ -2,7 +2,7 @@ package io.weirlog.server.transaction;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker;
-import io.weirlog.replication.MarkerOutcome;
+import io.weirlog.replication.append.MarkerAppendResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 public final class LocalMarkers {
     private final Log log;
 
-    /// Where markers go: see [io.weirlog.replication.Partitions] for records, and [io.weirlog.server.group.Groups] for
-    /// committed offsets.
+    /// Where markers go: see [io.weirlog.replication.ReplicaManager] for records, and [io.weirlog.server.group.Groups]
+    /// for committed offsets.
     @FunctionalInterface
     public interface Log {
-        CompletableFuture<MarkerOutcome> appendMarker(
+        CompletableFuture<MarkerAppendResult> appendMarker(
                 TopicPartition id, TransactionMarker marker, boolean epochRises, long deadlineNanos);
     }
 
@@ -24,25 +24,25 @@ public final class LocalMarkers {
     }
 
     /// What became of each, in their order, after this time at the latest.
-    CompletableFuture<List<MarkerOutcome>> write(List<PartitionMarker> markers, long waitMillisMax) {
+    CompletableFuture<List<MarkerAppendResult>> write(List<PartitionMarker> markers, long waitMillisMax) {
         var deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillisMax);
         var outcomes = markers.stream()
                 .map(one -> log.appendMarker(one.partition(), one.marker(), one.epochRises(), deadlineNanos)
-                        .exceptionally(failure -> new MarkerOutcome.Failed(String.valueOf(failure.getMessage())))
-                        .completeOnTimeout(new MarkerOutcome.Unknown(), waitMillisMax, TimeUnit.MILLISECONDS))
+                        .exceptionally(failure -> new MarkerAppendResult.Failed(String.valueOf(failure.getMessage())))
+                        .completeOnTimeout(new MarkerAppendResult.Unknown(), waitMillisMax, TimeUnit.MILLISECONDS))
                 .toList();
         return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList());
     }
 
     /// Whether the partition needs the marker no more.
-    static boolean isFinal(MarkerOutcome outcome) {
+    static boolean isFinal(MarkerAppendResult outcome) {
         return switch (outcome) {
-            case MarkerOutcome.Written _,
-                    MarkerOutcome.AlreadyWritten _,
-                    MarkerOutcome.Late _,
-                    MarkerOutcome.CoordinatorFenced _ -> true;
-            case MarkerOutcome.NotLeader _, MarkerOutcome.Unknown _, MarkerOutcome.Failed _ -> false;
+            case MarkerAppendResult.Written _,
+                    MarkerAppendResult.AlreadyWritten _,
+                    MarkerAppendResult.Late _,
+                    MarkerAppendResult.CoordinatorFenced _ -> true;
+            case MarkerAppendResult.NotLeader _, MarkerAppendResult.Unknown _, MarkerAppendResult.Failed _ -> false;
         };
     }
 }

@@ -9,9 +9,9 @@ import io.weirlog.internal.v1.ReleaseProducerRequest;
 import io.weirlog.internal.v1.ReleaseProducerResponse;
 import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
 import io.weirlog.log.ProducerTable;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.replication.PartitionView;
-import io.weirlog.replication.Partitions;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.relay.Relay;
@@ -35,14 +35,14 @@ final class LostMarkerCalls implements LostMarkers.Calls {
     private static final long WAIT_MILLIS_MAX = 2_000;
 
     private final TopicLookup topics;
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final StillLeading leading;
     private final Coordinators<TransactionRequest, TransactionReply> coordinators;
     private final Relay relay;
 
     LostMarkerCalls(
             TopicLookup topics,
-            Partitions partitions,
+            ReplicaManager partitions,
             Coordinators<TransactionRequest, TransactionReply> coordinators,
             Relay relay) {
         this.topics = topics;

@@ -9,7 +9,7 @@ import io.weirlog.internal.v1.WriteMarkersRequest;
 import io.weirlog.log.TransactionMarker;
 import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.PartitionImage;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.TopicLookup;

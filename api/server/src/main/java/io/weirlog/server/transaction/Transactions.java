@@ -1,8 +1,8 @@
 package io.weirlog.server.transaction;
 
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
@@ -45,7 +45,7 @@ public final class Transactions implements AutoCloseable {
     /// @param executor runs what may block
     public Transactions(
             TopicLookup topics,
-            Partitions partitions,
+            ReplicaManager partitions,
             LocalMarkers.Log log,
             ProducerIds producerIds,
             MetadataClient metadata,

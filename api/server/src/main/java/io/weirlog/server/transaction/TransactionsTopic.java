@@ -2,7 +2,7 @@ package io.weirlog.server.transaction;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.TopicImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.CoordinatorTopic;

@@ -1,7 +1,7 @@
 package io.weirlog.server.config;
 
-import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.FeatureRange;
 import java.time.Duration;
 import java.util.Map;
 
@@ -64,7 +64,7 @@ final class ConfigurationPage {
         row(key.name(), byDefault, key.doc(), key.type().range());
     }
 
-    private void topicConfig(io.weirlog.metadata.core.ConfigKey key) {
+    private void topicConfig(io.weirlog.metadata.core.TopicConfigKey key) {
         var since = key.since() == FeatureRange.FIRST_LEVEL ? "" : " Needs feature level " + key.since() + ".";
         row(
                 key.name(),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.replication.SyncConfig;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.config.ConfigResult.Setting;
 import io.weirlog.server.config.ConfigSources.Flag;
 import io.weirlog.tls.TlsFiles;

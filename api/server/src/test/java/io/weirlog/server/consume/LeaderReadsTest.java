@@ -18,7 +18,7 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.FetchPartition;

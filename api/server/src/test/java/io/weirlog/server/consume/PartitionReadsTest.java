@@ -16,7 +16,7 @@ import io.weirlog.log.TransactionMarker;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.PartitionView;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.LedPartition;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;

@@ -11,7 +11,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.internal.NodeIdentity;
 import io.weirlog.server.relay.Relay;

@@ -6,22 +6,22 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.storage.FileStorage;
-import io.weirlog.metadata.BrokerImage;
-import io.weirlog.metadata.FeatureRange;
 import io.weirlog.metadata.LocalFeed;
-import io.weirlog.metadata.PartitionImage;
-import io.weirlog.metadata.TopicImage;
-import io.weirlog.metadata.core.Election;
-import io.weirlog.metadata.core.ElectionReason;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.Election;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.replication.DataDirectory;
-import io.weirlog.replication.IsrController;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.PartitionsConfig;
-import io.weirlog.replication.ReplicationClock;
-import io.weirlog.replication.SyncConfig;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.Broker;
 import io.weirlog.server.request.TopicLookup;
 import java.nio.charset.StandardCharsets;
@@ -46,17 +46,17 @@ public final class LoneBroker implements AutoCloseable {
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
     private final LocalFeed feed = new LocalFeed();
-    private final Partitions partitions;
+    private final ReplicaManager partitions;
     private final FaultyPartitions faults;
     private final Broker broker;
     private final List<Coordinators<?, ?>> coordinators = new ArrayList<>();
     private MetadataState metadata = MetadataState.EMPTY;
 
     public LoneBroker(Path folder) throws Exception {
-        partitions = new Partitions(
+        partitions = new ReplicaManager(
                 SELF,
                 new FileStorage(),
-                new PartitionsConfig(
+                new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         1,
                         1024,

@@ -8,8 +8,8 @@ import static io.weirlog.server.explain.Scene.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.replication.ReplicaDamage;
 import io.weirlog.replication.core.ReplicaLag;
+import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.internal.ReplicaReport;
 import io.weirlog.server.internal.Vitals;
 import io.weirlog.server.produce.RefusedAppends;

@@ -3,8 +3,8 @@ package io.weirlog.server.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.image.Endpoint;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.tls.NodeTls;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
 import io.weirlog.internal.v1.DescribeBrokerResponse;
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.LossyProxy;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.tls.NodeTls;
 import java.util.Map;
 import java.util.Optional;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.metadata.Endpoint;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
-import io.weirlog.metadata.core.MetadataCommand.RegisterBroker;
-import io.weirlog.metadata.core.MetadataReply;
-import io.weirlog.metadata.core.RejectReason;
+import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.Broker;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;

@@ -3,7 +3,7 @@ package io.weirlog.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.metadata.Endpoint;
+import io.weirlog.metadata.image.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.replication.DataDirectory;
+import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.internal.NodeIdentity;
 import java.nio.file.FileAlreadyExistsException;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.core.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.core.RequestId;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.weirlog.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.execution.ReplicationClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,12 +7,12 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.BatchVerdict;
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.Acks;
-import io.weirlog.replication.AppendRefusal;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
@@ -126,18 +126,18 @@ class BatchAppendsTest {
                             BatchRefusal.InvalidBatch.class,
                             refusal(appends, batch(1, 2, farAhead).build()))
                     .verdict();
-            assertEquals(BatchVerdict.Reason.WRONG_TIMESTAMP, invalid.reason());
+            assertEquals(BatchCheckResult.Reason.WRONG_TIMESTAMP, invalid.reason());
             assertEquals(
                     List.of(2),
                     invalid.records().stream()
-                            .map(BatchVerdict.WrongRecord::index)
+                            .map(BatchCheckResult.WrongRecord::index)
                             .toList());
 
             var cut = batch(1).build();
             cut.limit(cut.limit() - 1);
             var whole = assertInstanceOf(BatchRefusal.InvalidBatch.class, refusal(appends, cut))
                     .verdict();
-            assertEquals(BatchVerdict.Reason.WRONG_LENGTH, whole.reason());
+            assertEquals(BatchCheckResult.Reason.WRONG_LENGTH, whole.reason());
             assertEquals(List.of(), whole.records());
         }
     }

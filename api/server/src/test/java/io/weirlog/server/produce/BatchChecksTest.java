@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
-import io.weirlog.log.BatchVerdict;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
@@ -39,12 +39,12 @@ class BatchChecksTest {
         var memory = new RequestMemory(100 * MIB, 100 * MIB);
         var checks = new BatchChecks(memory);
         var verdict = check(checks, batch(), LIMITS, Shortage.REFUSE).orElseThrow();
-        assertInstanceOf(BatchVerdict.Valid.class, verdict);
+        assertInstanceOf(BatchCheckResult.Valid.class, verdict);
         var tooSmall = new BatchLimits(2 * MIB, UNPACKED_BYTES - 1, false);
         var refused = check(checks, batch(), tooSmall, Shortage.REFUSE).orElseThrow();
         assertEquals(
-                BatchVerdict.Reason.DECOMPRESSED_TOO_LARGE,
-                assertInstanceOf(BatchVerdict.Invalid.class, refused).reason());
+                BatchCheckResult.Reason.DECOMPRESSED_TOO_LARGE,
+                assertInstanceOf(BatchCheckResult.Invalid.class, refused).reason());
         assertEquals(0, memory.bytesInUse());
     }
 
@@ -61,7 +61,7 @@ class BatchChecksTest {
                     .toList();
             var verdicts = all.stream().map(CompletableFuture::join).toList();
             assertTrue(verdicts.stream().anyMatch(Optional::isPresent), "nobody got through");
-            assertTrue(verdicts.stream().flatMap(Optional::stream).allMatch(BatchVerdict.Valid.class::isInstance));
+            assertTrue(verdicts.stream().flatMap(Optional::stream).allMatch(BatchCheckResult.Valid.class::isInstance));
         }
         assertEquals(0, memory.bytesInUse());
     }
@@ -85,7 +85,7 @@ class BatchChecksTest {
         });
         for (int round = 0; round < 1_000; round++) {
             assertInstanceOf(
-                    BatchVerdict.Valid.class,
+                    BatchCheckResult.Valid.class,
                     check(checks, usual, LIMITS, Shortage.EXCEED).orElseThrow());
         }
         stop.set(true);
@@ -93,7 +93,7 @@ class BatchChecksTest {
         assertEquals(4 * MIB, memory.bytesInUse());
     }
 
-    private static Optional<BatchVerdict> check(
+    private static Optional<BatchCheckResult> check(
             BatchChecks checks, ByteBuffer batch, BatchLimits limits, Shortage shortage) {
         return checks.check(Optional.empty(), batch, limits, ANY_TIME, shortage);
     }

@@ -11,7 +11,7 @@ import io.weirlog.metadata.access.Quota;
 import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.access.QuotaEntity.Name;
 import io.weirlog.metadata.access.QuotaKey;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.server.request.ClientIdentity;
 import java.time.Duration;

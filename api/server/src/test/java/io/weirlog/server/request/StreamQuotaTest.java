@@ -10,7 +10,7 @@ import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.Quota;
 import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.access.QuotaKey;
-import io.weirlog.metadata.core.MetadataEvent;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.server.quota.Quotas;
 import io.weirlog.v1.Throttled;

@@ -10,7 +10,7 @@ import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.Acks;
+import io.weirlog.replication.append.Acks;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.produce.BatchAppend;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.Acks;
-import io.weirlog.replication.AppendCommand;
-import io.weirlog.replication.AppendResult;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.node.ServedBroker;
 import io.weirlog.server.transaction.core.TransactionRecord;
 import io.weirlog.server.transaction.core.TransactionalId;

@@ -7,7 +7,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.replication.Partitions;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.AbortedBatches;
@@ -42,7 +42,7 @@ public final class ReadPort {
     private final RequestMemory unread = new RequestMemory(Long.MAX_VALUE, Long.MAX_VALUE);
 
     /// @param timers of this life of the broker
-    public ReadPort(MetadataFeed feed, Partitions partitions, BrokerId self, ScheduledExecutorService timers) {
+    public ReadPort(MetadataFeed feed, ReplicaManager partitions, BrokerId self, ScheduledExecutorService timers) {
         var topics = new TopicLookup(feed, self, CompletableFuture::new, Runnable::run);
         var clients = new NodeConfig.ClientLimits(1, 1, 1, 100);
         var limits =

@@ -5,9 +5,9 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.TransactionMarker;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.replication.MarkerOutcome;
-import io.weirlog.replication.Partitions;
-import io.weirlog.replication.ReplicationClock;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.MarkerAppendResult;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
@@ -30,7 +30,7 @@ public final class CoordinatorPort {
 
     public CoordinatorPort(
             BrokerId self,
-            Partitions partitions,
+            ReplicaManager partitions,
             ReplicationClock clock,
             Executor executor,
             ScheduledExecutorService timers) {
@@ -82,7 +82,7 @@ public final class CoordinatorPort {
     }
 
     /// Ends a transaction in the groups of a partition of `__offsets`.
-    public CompletableFuture<MarkerOutcome> end(TopicPartition coordinated, TransactionMarker marker) {
+    public CompletableFuture<MarkerAppendResult> end(TopicPartition coordinated, TransactionMarker marker) {
         return TransactionEnds.end(coordinators, coordinated, marker);
     }
 

@@ -1,7 +1,7 @@
 package io.weirlog.server.produce;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.replication.InTransaction;
+import io.weirlog.replication.append.InTransaction;
 
 /// The simulator's way to ask about transactions as a broker does for the batches of its clients.
 public final class GatePort {

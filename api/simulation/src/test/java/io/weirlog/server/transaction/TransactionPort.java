@@ -6,7 +6,7 @@ import io.weirlog.log.TransactionMarker;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.replication.MarkerOutcome;
+import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.produce.OpenTransactions.Confirmation;
@@ -27,7 +27,7 @@ public final class TransactionPort {
     /// Brings a marker to a leader, and always completes.
     @FunctionalInterface
     public interface MarkerPath {
-        CompletableFuture<MarkerOutcome> send(
+        CompletableFuture<MarkerAppendResult> send(
                 BrokerId leader, TopicPartition partition, TransactionMarker marker, boolean epochRises);
     }
 

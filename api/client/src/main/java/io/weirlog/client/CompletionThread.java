@@ -1,0 +1,29 @@
+package io.weirlog.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// Completes futures for users on a thread of its own, in order. Network threads must not: if a user's code waited
+/// there for the next answer, that answer could never arrive, nor any other over the same connections.
+final class CompletionThread {
+    private static final int IDLE_SECONDS_MAX = 10;
+
+    private final ThreadPoolExecutor thread;
+
+    /// The thread starts when it is needed, and ends by itself.
+    CompletionThread(String name) {
+        thread = new ThreadPoolExecutor(1, 1, IDLE_SECONDS_MAX, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+            var one = new Thread(task, name);
+            one.setDaemon(true);
+            return one;
+        });
+        thread.allowCoreThreadTimeOut(true);
+    }
+
+    /// The same result for a user.
+    <T> CompletableFuture<T> passedOn(CompletableFuture<T> answer) {
+        return answer.isDone() ? answer : answer.whenCompleteAsync((result, failure) -> {}, thread);
+    }
+}

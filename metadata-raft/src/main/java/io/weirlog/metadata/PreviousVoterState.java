@@ -1,0 +1,11 @@
+package io.weirlog.metadata;
+
+/// What a metadata folder holds of an earlier life of its node.
+public enum PreviousVoterState {
+    /// Nothing: the node never took part in a quorum.
+    NONE,
+    /// The log of a voter, or of a node that waits for its vote, as far as the folder can tell.
+    VOTER,
+    /// That of a voter that the quorum removed.
+    REMOVED
+}

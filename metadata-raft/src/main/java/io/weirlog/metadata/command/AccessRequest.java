@@ -1,0 +1,64 @@
+package io.weirlog.metadata.command;
+
+import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.access.QuotaEntity;
+import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.metadata.access.ScramCredential;
+import io.weirlog.metadata.access.ScramMechanism;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What can be asked of users, tokens, rules and quotas: [MetadataCommand.AlterAccess].
+public sealed interface AccessRequest {
+    /// Changes the credentials of a user, who exists as long as there are any.
+    ///
+    /// @param expected whether the user may be new
+    /// @param set for these mechanisms
+    /// @param delete of these mechanisms; those that there are none for stay so
+    record AlterUser(
+            String user, Expected expected, Map<ScramMechanism, ScramCredential> set, Set<ScramMechanism> delete)
+            implements AccessRequest {
+        public AlterUser {
+            set = Collections.unmodifiableMap(new TreeMap<>(set));
+            delete = Collections.unmodifiableSet(new TreeSet<>(delete));
+        }
+    }
+
+    /// What there has to be before a change.
+    enum Expected {
+        ANYTHING,
+        NOTHING,
+        SOMETHING
+    }
+
+    /// Takes away all by which somebody can log in under this name: the password and the tokens. Rules and quotas stay.
+    record DeleteUser(String user) implements AccessRequest {}
+
+    record CreateToken(AccessToken token) implements AccessRequest {}
+
+    record RevokeToken(String id) implements AccessRequest {}
+
+    /// Changes rules, all or none.
+    ///
+    /// @param remove those that are not there stay so; at most `MetadataLimits.RULES_PER_COMMAND_MAX` with `add`
+    /// @param add those that are there already stay so
+    record AlterRules(List<AccessRule> remove, List<AccessRule> add) implements AccessRequest {
+        public AlterRules {
+            remove = List.copyOf(remove);
+            add = List.copyOf(add);
+        }
+    }
+
+    /// Changes some of an entity's limits; the others stay.
+    record AlterQuota(QuotaEntity entity, Map<QuotaKey, Double> set, Set<QuotaKey> delete) implements AccessRequest {
+        public AlterQuota {
+            set = Collections.unmodifiableMap(new TreeMap<>(set));
+            delete = Collections.unmodifiableSet(new TreeSet<>(delete));
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.metadata.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package io.weirlog.metadata.core;
+
+import com.google.errorprone.annotations.FormatMethod;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Gathers all that is wrong with one command, so that its sender can mend everything at once.
+///
+/// What is written here becomes a part of the state. Numbers are put into it by `%s`: `%d` takes the digits of the
+/// machine's language, in which voters may differ.
+final class CommandProblems {
+    private final List<String> messages = new ArrayList<>();
+    private Optional<RejectReason> first = Optional.empty();
+    private boolean mayPass = true;
+
+    @FormatMethod
+    void add(RejectReason reason, String message, Object... arguments) {
+        mayPass = false;
+        addPassing(reason, message, arguments);
+    }
+
+    /// One that may pass without anybody's doing.
+    @FormatMethod
+    void addPassing(RejectReason reason, String message, Object... arguments) {
+        if (first.isEmpty()) {
+            first = Optional.of(reason);
+        }
+        messages.add(String.format(message, arguments));
+    }
+
+    boolean isEmpty() {
+        return messages.isEmpty();
+    }
+
+    /// The refusal that names all problems; empty if there are none. Bounded, since it is kept for retries.
+    Optional<MetadataReply.Rejected> rejection() {
+        return first.map(reason -> new MetadataReply.Rejected(reason, bounded(String.join("; ", messages))));
+    }
+
+    /// The same as what the machine decides.
+    Optional<Decision> refusal() {
+        return rejection().map(rejected -> new Decision(List.of(), rejected, mayPass));
+    }
+
+    private static String bounded(String message) {
+        int max = MetadataLimits.REJECT_MESSAGE_CHARS_MAX;
+        if (message.length() <= max) {
+            return message;
+        }
+        // A cut between two halves of one character would leave text that cannot be encoded.
+        int end = Character.isHighSurrogate(message.charAt(max - 2)) ? max - 2 : max - 1;
+        return message.substring(0, end) + "…";
+    }
+}

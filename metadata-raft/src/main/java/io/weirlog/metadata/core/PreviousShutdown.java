@@ -1,0 +1,37 @@
+package io.weirlog.metadata.core;
+
+import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
+import io.weirlog.metadata.image.BrokerImage;
+
+/// How a broker's former life ended, as far as its next one can tell: what its replicas may have lost by it (R10).
+enum PreviousShutdown {
+    /// Nothing that was written is gone: everything was flushed, or the machine went on and kept what was not.
+    CLEAN,
+    /// What had not been synced may be gone.
+    UNCLEAN,
+    /// Some of the directories it had its logs in are gone, or are older copies. Which logs those had is not known
+    /// here.
+    PARTLY_WIPED,
+    /// None of the directories it had its logs in is there any more.
+    WIPED;
+
+    static PreviousShutdown of(MetadataState state, BrokerImage former, RegisterBroker next) {
+        var before = former.directories();
+        if (!before.isEmpty() && before.stream().noneMatch(next.directories()::contains)) {
+            return WIPED;
+        }
+        // A disk that is not there any more took what was on it along, however clean the stop was.
+        if (!next.directories().containsAll(before)) {
+            return state.has(Feature.SYNCED_REPLICAS_SURVIVE_CRASHES) ? PARTLY_WIPED : UNCLEAN;
+        }
+        if (GenerationRules.hasOlderCopy(state, next)) {
+            return PARTLY_WIPED;
+        }
+        boolean stoppedCleanly =
+                next.cleanlyStopped().filter(former.epoch()::equals).isPresent();
+        boolean onlyKilled = state.has(Feature.BOOT_IDS)
+                && former.bootId().isPresent()
+                && former.bootId().equals(next.bootId());
+        return stoppedCleanly || onlyKilled ? CLEAN : UNCLEAN;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.metadata.quorum;
+
+import org.jspecify.annotations.NullMarked;

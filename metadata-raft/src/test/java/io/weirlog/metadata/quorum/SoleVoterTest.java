@@ -1,0 +1,137 @@
+package io.weirlog.metadata.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.MembershipResult;
+import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.inspect.MetadataFilesException;
+import io.weirlog.metadata.inspect.SoleVoter;
+import io.weirlog.metadata.ratis.RaftLogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/// Two of three controllers have lost their disks, or one was restored from a backup: it goes on alone, and gets
+/// others.
+@Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
+class SoleVoterTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    @Tag("long")
+    void theLastVoterGoesOnAloneWithoutASnapshot() throws Exception {
+        goOnAlone(5);
+    }
+
+    /// The log has snapshots and several files.
+    @Test
+    void theLastVoterGoesOnAlone() throws Exception {
+        goOnAlone(130);
+    }
+
+    private void goOnAlone(int topics) throws Exception {
+        try (var cluster = new QuorumCluster(directory, 3, QuorumClusterTest.SMALL).startAll(1, 2, 3)) {
+            cluster.propose(Commands.register(1));
+            for (int i = 0; i < topics; i++) {
+                cluster.propose(Commands.create("topic-" + i, 1, 1));
+            }
+            cluster.awaitSameState();
+            assertThrows(MetadataFilesException.class, () -> SoleVoter.make(cluster.folder(1), true), "while it runs");
+            for (int id = 1; id <= 3; id++) {
+                cluster.stop(id);
+            }
+            MembershipTest.delete(cluster.folder(2));
+            MembershipTest.delete(cluster.folder(3));
+
+            var all = List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
+            assertEquals(all, SoleVoter.make(cluster.folder(1), true).former());
+            assertEquals(all, SoleVoter.make(cluster.folder(1), false).former());
+            assertEquals(
+                    List.of(new BrokerId(1)),
+                    SoleVoter.make(cluster.folder(1), false).former(),
+                    "a second time changes nothing");
+            cluster.start(1);
+            assertEquals(List.of(1), cluster.voters());
+            assertInstanceOf(MetadataReply.TopicCreated.class, cluster.propose(Commands.create("last", 1, 1)));
+            assertEquals(topics + 1, cluster.node(1).feed().image().topics().size());
+
+            for (int id = 2; id <= 3; id++) {
+                cluster.startToJoin(id);
+                assertInstanceOf(MembershipResult.Done.class, cluster.add(id));
+            }
+            cluster.awaitSameState();
+            cluster.stop(1);
+            assertInstanceOf(MetadataReply.TopicCreated.class, cluster.propose(Commands.create("later", 1, 1)));
+            cluster.start(1);
+            cluster.awaitSameState();
+        }
+    }
+
+    /// The other one was lost while it was being removed: its word is still needed for that.
+    @Test
+    @Tag("long")
+    void aRemovalThatWasNotFinishedDoesNotCountAsOne() throws Exception {
+        try (var cluster = new QuorumCluster(directory, 2, QuorumConfig.Tuning.DEFAULT).startAll(1, 2)) {
+            cluster.propose(Commands.register(1));
+            cluster.awaitSameState();
+            cluster.stop(1);
+            cluster.stop(2);
+            beginRemoval(cluster);
+
+            SoleVoter.make(cluster.folder(1), false);
+            cluster.start(1);
+            assertInstanceOf(MetadataReply.TopicCreated.class, cluster.propose(Commands.create("orders", 1, 1)));
+            assertEquals(List.of(1), cluster.voters());
+        }
+    }
+
+    /// Writes the entry by which node 1 begins to remove node 2.
+    private static void beginRemoval(QuorumCluster cluster) throws IOException {
+        Path open;
+        // Each term begins a file, and a busy machine may need several elections.
+        try (var files = Files.newDirectoryStream(cluster.raft(1, "current"), "log_inprogress_*")) {
+            open = files.iterator().next();
+        }
+        var log = RaftLogFile.read(open);
+        var last = log.entries().getLast();
+        var entry = LogEntryProto.newBuilder()
+                .setTerm(last.term())
+                .setIndex(last.index() + 1)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addPeers(peer(cluster, 1))
+                        .addOldPeers(peer(cluster, 1))
+                        .addOldPeers(peer(cluster, 2)))
+                .build();
+        try (var file = FileChannel.open(log.file(), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(FirstEntryTest.framed(entry)), log.end());
+        }
+    }
+
+    private static RaftPeerProto peer(QuorumCluster cluster, int id) {
+        return RaftPeerProto.newBuilder()
+                .setId(ByteString.copyFromUtf8(Integer.toString(id)))
+                .setAddress(cluster.endpoint(id).toString())
+                .build();
+    }
+}

@@ -1,0 +1,84 @@
+package io.weirlog.replication;
+
+import io.weirlog.log.CleanerConfig;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.replication.sync.SyncConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// How this broker hosts partitions.
+///
+/// @param dataDirectories the folders with the partitions, at least one
+/// @param shards the number of owner threads
+/// @param shardInboxAppendsMax appends that may wait for one shard; more are refused as overload
+/// @param sync how logs are brought to stable storage
+/// @param recoveryThreads logs opened or recovered at the same time
+/// @param retentionInterval how often logs are looked through for what is too old or too much
+/// @param watermarkCheckpointInterval how often the high watermarks are noted
+/// @param replicaLagMax `replica.lag.time.max.ms`: who was not caught up for longer leaves the in-sync set
+/// @param closeGrace how long [ReplicaManager#close] waits for acknowledgements under way
+/// @param cleaner how logs are compacted
+/// @param reassignmentBytesPerSecond what is sent at most to replicas that are being added; empty: no bound
+/// @param room what the disks have room for
+public record ReplicaManagerConfig(
+        List<DataDirectory> dataDirectories,
+        int shards,
+        int shardInboxAppendsMax,
+        SyncConfig sync,
+        int recoveryThreads,
+        Duration retentionInterval,
+        Duration watermarkCheckpointInterval,
+        Duration replicaLagMax,
+        Duration closeGrace,
+        CleanerConfig cleaner,
+        OptionalLong reassignmentBytesPerSecond,
+        DiskSpace room) {
+    public ReplicaManagerConfig {
+        dataDirectories = List.copyOf(dataDirectories);
+    }
+
+    /// Without a throttle, on disks that nobody looks after.
+    public ReplicaManagerConfig(
+            List<DataDirectory> dataDirectories,
+            int shards,
+            int shardInboxAppendsMax,
+            SyncConfig sync,
+            int recoveryThreads,
+            Duration retentionInterval,
+            Duration watermarkCheckpointInterval,
+            Duration replicaLagMax,
+            Duration closeGrace,
+            CleanerConfig cleaner) {
+        this(
+                dataDirectories,
+                shards,
+                shardInboxAppendsMax,
+                sync,
+                recoveryThreads,
+                retentionInterval,
+                watermarkCheckpointInterval,
+                replicaLagMax,
+                closeGrace,
+                cleaner,
+                OptionalLong.empty(),
+                DiskSpace.UNKNOWN);
+    }
+
+    public ReplicaManagerConfig withRoom(DiskSpace newRoom) {
+        return new ReplicaManagerConfig(
+                dataDirectories,
+                shards,
+                shardInboxAppendsMax,
+                sync,
+                recoveryThreads,
+                retentionInterval,
+                watermarkCheckpointInterval,
+                replicaLagMax,
+                closeGrace,
+                cleaner,
+                reassignmentBytesPerSecond,
+                newRoom);
+    }
+}

@@ -1,0 +1,67 @@
+package io.weirlog.replication;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.storage.Storage;
+import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.partition.KnownWatermarks;
+import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.replication.partition.ShortLog;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compares each log with what the broker's former life had, and finds those that must not serve yet ([ShortLog]).
+final class ShortLogDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(ShortLogDetector.class);
+
+    private final BrokerId self;
+    private final Storage storage;
+    private final DataDirectories directories;
+    private final KnownWatermarks watermarks;
+
+    ShortLogDetector(BrokerId self, Storage storage, DataDirectories directories, KnownWatermarks watermarks) {
+        this.self = self;
+        this.storage = storage;
+        this.directories = directories;
+        this.watermarks = watermarks;
+    }
+
+    /// Before the log is opened, because opening creates it: the next start would take it for an empty log.
+    Optional<ShortLog> ofMissing(Path directory, PartitionAssignment assignment) {
+        var saved = watermarks.ofFormerLife(assignment.id(), directory);
+        return (saved.isPresent() || directories.wasMissing(directory)) && !storage.exists(directory)
+                ? Optional.of(new ShortLog(directory, Optional.empty(), saved))
+                : Optional.empty();
+    }
+
+    Optional<ShortLog> ofOpened(PartitionLog log, PartitionAssignment assignment) {
+        var end = log.logEndOffset();
+        return watermarks
+                .ofFormerLife(assignment.id(), log.directory())
+                .filter(end::isBefore)
+                .map(saved -> new ShortLog(log.directory(), Optional.of(end), Optional.of(saved)));
+    }
+
+    /// Whether the replica has to stay out of service. Logs the decision.
+    boolean keepsOut(ShortLog found, PartitionAssignment assignment) {
+        var name = assignment.displayName();
+        if (!found.mayServe(assignment, self)) {
+            LOG.error("{} is out of service while another replica may have more: {} (L3)", name, found.describe());
+            return true;
+        }
+        if (!assignment.isComplete(self)) {
+            LOG.info("{} is not in sync and copies what it lacks: {}", name, found.describe());
+        } else if (found.saved().isPresent()) {
+            LOG.error(
+                    "{} has lost records, and no other replica is known to have them. It continues without them, and"
+                            + " new records get their offsets: {} (L3)",
+                    name,
+                    found.describe());
+        } else {
+            LOG.warn("{} starts empty, and no other replica is known to have records: {}", name, found.describe());
+        }
+        return false;
+    }
+}

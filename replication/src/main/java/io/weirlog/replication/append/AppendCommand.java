@@ -1,0 +1,159 @@
+package io.weirlog.replication.append;
+
+import io.weirlog.common.Invariant;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.ProducerAdmission;
+import io.weirlog.log.SequenceCheckResult;
+import io.weirlog.wire.ReceivedPayload;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One validated record batch on its way into a partition.
+///
+/// @param batch exactly one batch; owned by the command, closed once it is written or refused
+/// @param offsetCount the number of offsets that it takes, at least 1: one for each record, unless it is imported
+/// @param expectedBaseOffset if present, append only if the log ends there
+/// @param epoch if present, append only in this leader epoch: offsets alone do not tell what lies before
+/// @param imported whether it keeps the offsets that it had in another log, from `expectedBaseOffset` on
+/// @param deadlineNanos on `ReplicationClock.nanoTime`: when to answer at the latest
+/// @param completion told the result exactly once, on the owner's thread unless its disk hangs: it must not block;
+///     an [AppendProgress] is told more
+/// @param transaction empty if the batch is in none
+/// @param startsAnywhere whether a producer that the partition does not know may begin at any sequence, as in Kafka
+public record AppendCommand(
+        ReceivedPayload batch,
+        int offsetCount,
+        Acks acks,
+        Optional<Offset> expectedBaseOffset,
+        Optional<LeaderEpoch> epoch,
+        boolean imported,
+        long deadlineNanos,
+        Consumer<AppendResult> completion,
+        Optional<InTransaction> transaction,
+        boolean startsAnywhere) {
+    private static final Logger LOG = LoggerFactory.getLogger(AppendCommand.class);
+
+    public AppendCommand {
+        Invariant.check(offsetCount > 0, "an append of %s offsets", offsetCount);
+        Invariant.check(!imported || expectedBaseOffset.isPresent(), "an import to no offset");
+    }
+
+    /// One whose producer must be known, or begin at sequence 0.
+    public AppendCommand(
+            ReceivedPayload batch,
+            int offsetCount,
+            Acks acks,
+            Optional<Offset> expectedBaseOffset,
+            Optional<LeaderEpoch> epoch,
+            boolean imported,
+            long deadlineNanos,
+            Consumer<AppendResult> completion,
+            Optional<InTransaction> transaction) {
+        this(
+                batch,
+                offsetCount,
+                acks,
+                expectedBaseOffset,
+                epoch,
+                imported,
+                deadlineNanos,
+                completion,
+                transaction,
+                false);
+    }
+
+    /// One that is in no transaction.
+    public AppendCommand(
+            ReceivedPayload batch,
+            int offsetCount,
+            Acks acks,
+            Optional<Offset> expectedBaseOffset,
+            Optional<LeaderEpoch> epoch,
+            boolean imported,
+            long deadlineNanos,
+            Consumer<AppendResult> completion) {
+        this(
+                batch,
+                offsetCount,
+                acks,
+                expectedBaseOffset,
+                epoch,
+                imported,
+                deadlineNanos,
+                completion,
+                Optional.empty());
+    }
+
+    /// One of a producer, for whichever leader epoch the partition is in.
+    public AppendCommand(
+            ReceivedPayload batch,
+            int offsetCount,
+            Acks acks,
+            Optional<Offset> expectedBaseOffset,
+            long deadlineNanos,
+            Consumer<AppendResult> completion) {
+        this(batch, offsetCount, acks, expectedBaseOffset, Optional.empty(), false, deadlineNanos, completion);
+    }
+
+    /// The same, whose transaction is known to be open.
+    AppendCommand confirmed() {
+        return new AppendCommand(
+                batch,
+                offsetCount,
+                acks,
+                expectedBaseOffset,
+                epoch,
+                imported,
+                deadlineNanos,
+                completion,
+                Optional.empty(),
+                startsAnywhere);
+    }
+
+    /// The verdict on this batch, as the next one of `admission`.
+    SequenceCheckResult verdict(ProducerAdmission admission) {
+        var verdict = admission.look(batch.buffer());
+        return startsAnywhere && verdict instanceof SequenceCheckResult.UnknownProducer
+                ? new SequenceCheckResult.Accepted()
+                : verdict;
+    }
+
+    /// The same with another completion.
+    AppendCommand answeredThrough(Consumer<AppendResult> other) {
+        return new AppendCommand(
+                batch,
+                offsetCount,
+                acks,
+                expectedBaseOffset,
+                epoch,
+                imported,
+                deadlineNanos,
+                other,
+                transaction,
+                startsAnywhere);
+    }
+
+    /// Gives the batch's memory back and answers that nothing was appended.
+    public void refuse(AppendRefusal refusal) {
+        batch.close();
+        complete(new AppendResult.NotAppended(refusal));
+    }
+
+    public void written(long begunNanos, long writtenNanos) {
+        if (completion instanceof AppendProgress progress) {
+            progress.written(begunNanos, writtenNanos);
+        }
+    }
+
+    /// Tells the result. What the writer's side makes of it must not stop the partition.
+    public void complete(AppendResult result) {
+        try {
+            completion.accept(result);
+        } catch (RuntimeException e) {
+            LOG.warn("the result of an append could not be told", e);
+        }
+    }
+}

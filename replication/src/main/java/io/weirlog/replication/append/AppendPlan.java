@@ -1,0 +1,128 @@
+package io.weirlog.replication.append;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.MarkerResult;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.ProducerAdmission;
+import io.weirlog.log.SequenceCheckResult;
+import io.weirlog.record.RecordBatch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// What becomes of the appends of one turn: which are to be written, in this order, and which were before.
+///
+/// @param importing whether the log takes nothing else than imported batches, so that no transaction begins
+/// @param accepted to be written
+/// @param repeated in the log already, or there once the accepted ones are: to be answered like their first coming
+public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<Repeated> repeated) {
+    /// A batch that its producer has sent before.
+    ///
+    /// @param first where it lies, if anybody knows
+    /// @param end at or behind its end
+    public record Repeated(AppendCommand command, Optional<Place> first, Offset end) {}
+
+    /// Of a batch in the log.
+    ///
+    /// @param timestampMillis the latest time of its records
+    public record Place(Offset baseOffset, long timestampMillis) {}
+
+    public AppendPlan(int appends, boolean importing) {
+        this(importing, new ArrayList<>(appends), new ArrayList<>());
+    }
+
+    /// Takes an imported batch, which has its place. If the log has it there already, it is a repetition. Otherwise it
+    /// must begin at the log's end.
+    ///
+    /// @param obstacle as in [#admit]
+    public void admitImported(
+            AppendCommand command, ProducerAdmission admission, PartitionLog log, Optional<AppendRefusal> obstacle) {
+        var base = command.expectedBaseOffset().orElseThrow();
+        var end = admission.endOffset();
+        try {
+            if (base.isBefore(end)
+                    && (isAccepted(command) || log.holds(command.batch().buffer(), base))) {
+                var place =
+                        new Place(base, RecordBatch.of(command.batch().buffer()).maxTimestamp());
+                repeated.add(new Repeated(command, Optional.of(place), base.plus(command.offsetCount())));
+            } else if (obstacle.isPresent()) {
+                command.refuse(obstacle.get());
+            } else if (!base.equals(end)) {
+                command.refuse(new AppendRefusal.UnexpectedOffset(base, end));
+            } else {
+                admission.take(command.batch().buffer());
+                accepted.add(command);
+            }
+        } catch (IOException e) {
+            command.refuse(new AppendRefusal.StorageFailed("the log cannot be read at " + base + ": " + e));
+        }
+    }
+
+    /// Whether the same one is to be written in this turn.
+    private boolean isAccepted(AppendCommand command) {
+        return accepted.stream()
+                .anyMatch(other -> other.imported()
+                        && other.expectedBaseOffset().equals(command.expectedBaseOffset())
+                        && other.batch().buffer().equals(command.batch().buffer()));
+    }
+
+    /// Takes an append, or refuses what its producer may not send now (P1), and what is not expected here: a repeated
+    /// batch is asked for its first offset, any other for the log's end.
+    ///
+    /// @param obstacle why nothing can be written now: what is in the log already is no worse for it
+    public void admit(AppendCommand command, ProducerAdmission admission, Optional<AppendRefusal> obstacle) {
+        var end = admission.endOffset();
+        var expected = command.expectedBaseOffset();
+        var isUnexpected = expected.isPresent() && !expected.get().equals(end);
+        switch (command.verdict(admission)) {
+            case SequenceCheckResult.Accepted() when obstacle.isPresent() -> command.refuse(obstacle.get());
+            case SequenceCheckResult.Accepted()
+            when isUnexpected -> command.refuse(new AppendRefusal.UnexpectedOffset(expected.get(), end));
+            case SequenceCheckResult.Accepted() -> {
+                admission.take(command.batch().buffer());
+                accepted.add(command);
+            }
+            case SequenceCheckResult.Duplicate original
+            when isUnexpected && !expected.get().equals(original.baseOffset()) ->
+                command.refuse(new AppendRefusal.UnexpectedOffset(expected.get(), end));
+            case SequenceCheckResult.Duplicate(var base, var last, var timestampMillis) ->
+                repeated.add(new Repeated(command, Optional.of(new Place(base, timestampMillis)), last.plus(1)));
+            case SequenceCheckResult.OldDuplicate(var before)
+            when isUnexpected && !expected.get().isBefore(before) ->
+                command.refuse(new AppendRefusal.UnexpectedOffset(expected.get(), end));
+            case SequenceCheckResult.OldDuplicate(var before) ->
+                repeated.add(new Repeated(command, Optional.empty(), before));
+            case SequenceCheckResult.OutOfOrder(var wanted, var found) ->
+                command.refuse(new AppendRefusal.OutOfOrderSequence(wanted, found));
+            case SequenceCheckResult.UnknownProducer(var found) ->
+                command.refuse(new AppendRefusal.UnknownProducer(found));
+            case SequenceCheckResult.Fenced(var current, var found) ->
+                command.refuse(new AppendRefusal.ProducerFenced(current, found));
+            case SequenceCheckResult.OutsideTransaction(var start) ->
+                command.refuse(new AppendRefusal.OutsideTransaction(start));
+        }
+    }
+
+    /// Takes a transaction marker, unless it is late or repeated: then it is answered once all is safe that says so.
+    void admit(
+            AppendCommand command, MarkerAppend append, ProducerAdmission admission, Optional<AppendRefusal> obstacle) {
+        var known = admission.judge(append.marker(), append.epochRises()).or(() -> unneeded(append, admission));
+        if (known.isPresent()) {
+            append.isKnown(known.get());
+            repeated.add(new Repeated(command, Optional.empty(), admission.endOffset()));
+        } else if (obstacle.isPresent()) {
+            command.refuse(obstacle.get());
+        } else {
+            admission.take(append.marker(), command.batch().buffer());
+            accepted.add(command);
+        }
+    }
+
+    /// A marker would take the offset of the next imported batch. So it is written only if it ends something.
+    private Optional<MarkerResult> unneeded(MarkerAppend append, ProducerAdmission admission) {
+        return importing && !admission.hasOpenTransaction(append.marker().producerId())
+                ? Optional.of(new MarkerResult.AlreadyWritten())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,270 @@
+package io.weirlog.replication.append;
+
+import io.weirlog.log.ProducerAdmission;
+import io.weirlog.log.SequenceCheckResult;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.execution.ReplicationClock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The transactions of producers in a partition that this broker leads: lets their batches and markers in.
+///
+/// A batch that belongs to a transaction that is open here is appended like any other. One that would begin a
+/// transaction waits until its [InTransaction.Gate] has said that the transaction is open (KIP-890), and what its
+/// producer sends after it waits behind it:
+///
+/// ```
+/// held -> asked -> open: all of that epoch are appended
+///   ^       |  --> not open, or fenced: all of that epoch are refused
+///   |       |
+///   +-------+ nobody could tell; or a marker has come meanwhile that may have ended the transaction after the answer
+/// ```
+///
+/// A batch of an open transaction waits in the same way if its [InTransaction.Gate#claim] is not the confirmed one.
+///
+/// On the owner's thread.
+public final class LeaderTransactions {
+    private static final int HELD_MAX = 10_000;
+    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private final ReplicationClock clock;
+    private final Executor inRole;
+    private final Consumer<List<AppendCommand>> appends;
+    private final Map<Long, Line> lines = new HashMap<>();
+    /// The confirmed claims, by producer id. Each ends with the marker that the coordinator then owes this partition.
+    private final Map<Long, String> claims = new HashMap<>();
+
+    private int held;
+
+    /// An answer holds for the batches of a line that agree in this.
+    private record Subject(short epoch, Optional<String> claim) {
+        static Subject of(AppendCommand command) {
+            return new Subject(header(command).producerEpoch(), claimOf(command));
+        }
+    }
+
+    /// The batches of one producer, in their order.
+    private static final class Line {
+        final long producerId;
+        ArrayDeque<AppendCommand> batches = new ArrayDeque<>();
+        /// How often the gate was asked: only the latest answer counts.
+        int questions;
+        /// Whether the latest answer is still to come.
+        boolean asking;
+        /// When it is asked again, if nothing comes.
+        long againNanos;
+        long pauseNanos = PAUSE_NANOS_MIN;
+        AppendRefusal.TransactionUnconfirmed unsure =
+                new AppendRefusal.TransactionUnconfirmed("the transaction's coordinator has not answered yet");
+
+        Line(long producerId) {
+            this.producerId = producerId;
+        }
+    }
+
+    /// @param inRole runs a task on the owner's thread if this broker leads in the same epoch still
+    /// @param appends takes what need not wait any more, as if it had just come
+    public LeaderTransactions(ReplicationClock clock, Executor inRole, Consumer<List<AppendCommand>> appends) {
+        this.clock = clock;
+        this.inRole = inRole;
+        this.appends = appends;
+    }
+
+    /// Takes an append that has to do with a transaction.
+    ///
+    /// @param obstacle why nothing can be written now
+    public void admit(
+            AppendCommand command,
+            InTransaction transaction,
+            AppendPlan admitted,
+            ProducerAdmission admission,
+            Optional<AppendRefusal> obstacle) {
+        switch (transaction) {
+            case MarkerAppend marker -> {
+                admitted.admit(command, marker, admission, obstacle);
+                claims.remove(marker.marker().producerId());
+                askAnew(marker);
+            }
+            case InTransaction.Part _ -> {
+                var line = lines.get(header(command).producerId());
+                if (line != null) {
+                    hold(command, line);
+                } else if (obstacle.isEmpty() && hasUnconfirmedClaim(command, admission)) {
+                    hold(command, new Line(header(command).producerId()));
+                } else if (!begins(command, admission)) {
+                    admitted.admit(command, admission, obstacle);
+                } else if (obstacle.isPresent()) {
+                    command.refuse(obstacle.get());
+                } else if (!admission.hasRoomForTransactions()) {
+                    command.refuse(new AppendRefusal.Overloaded("open transactions in a partition"));
+                } else {
+                    hold(command, new Line(header(command).producerId()));
+                }
+            }
+        }
+    }
+
+    private static RecordBatch header(AppendCommand command) {
+        return RecordBatch.of(command.batch().buffer());
+    }
+
+    private static Optional<String> claimOf(AppendCommand command) {
+        return command.transaction().orElseThrow() instanceof InTransaction.Part(var gate)
+                ? gate.claim()
+                : Optional.empty();
+    }
+
+    /// True for the batch of a stranger, and for the first one that a new leader gets in an open transaction.
+    private boolean hasUnconfirmedClaim(AppendCommand command, ProducerAdmission admission) {
+        var claim = claimOf(command);
+        return claim.isPresent()
+                && !claim.get().equals(claims.get(header(command).producerId()))
+                && admission.isInOpenTransaction(command.batch().buffer());
+    }
+
+    /// Whether the batch would be the first of its transaction here. That of the next one may come before the marker
+    /// of the one before.
+    private static boolean begins(AppendCommand command, ProducerAdmission admission) {
+        var batch = command.batch().buffer();
+        return !admission.isInOpenTransaction(batch)
+                && switch (command.verdict(admission)) {
+                    case SequenceCheckResult.Accepted _, SequenceCheckResult.OutsideTransaction _ -> true;
+                    case SequenceCheckResult.Duplicate _,
+                            SequenceCheckResult.OldDuplicate _,
+                            SequenceCheckResult.OutOfOrder _,
+                            SequenceCheckResult.UnknownProducer _,
+                            SequenceCheckResult.Fenced _ -> false;
+                };
+    }
+
+    private void hold(AppendCommand command, Line line) {
+        if (held >= HELD_MAX) {
+            command.refuse(new AppendRefusal.Overloaded("batches that wait for their transactions to be confirmed"));
+            return;
+        }
+        held++;
+        line.batches.add(command);
+        if (line.batches.size() == 1) {
+            lines.put(line.producerId, line);
+            ask(line);
+        }
+    }
+
+    /// After a marker: an answer that is on its way may be about the transaction that has ended with it. Where epochs
+    /// rise, a marker has the epoch of the next transaction, and ends nothing in that one.
+    private void askAnew(MarkerAppend marker) {
+        var line = lines.get(marker.marker().producerId());
+        if (line == null) {
+            return;
+        }
+        var endsNothingInIt = marker.epochRises()
+                && marker.marker().producerEpoch()
+                        <= header(line.batches.getFirst()).producerEpoch();
+        if (!line.asking || !endsNothingInIt) {
+            ask(line);
+        }
+    }
+
+    private void ask(Line line) {
+        var question = ++line.questions;
+        line.asking = true;
+        line.againNanos = clock.nanoTime() + ANSWER_NANOS_MAX;
+        var _ = gate(line.batches.getFirst())
+                .handle((refusal, failure) -> failure == null
+                        ? refusal
+                        : Optional.<AppendRefusal>of(new AppendRefusal.TransactionUnconfirmed(failure.toString())))
+                .thenAccept(refusal -> inRole.execute(() -> answered(line, question, refusal)));
+    }
+
+    private static CompletableFuture<Optional<AppendRefusal>> gate(AppendCommand command) {
+        try {
+            return command.transaction().orElseThrow() instanceof InTransaction.Part(var gate)
+                    ? gate.ask()
+                    : CompletableFuture.completedFuture(Optional.empty());
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void answered(Line line, int question, Optional<AppendRefusal> refusal) {
+        if (question != line.questions || line.batches.isEmpty()) {
+            return;
+        }
+        if (refusal.isPresent() && refusal.get() instanceof AppendRefusal.TransactionUnconfirmed unsure) {
+            line.unsure = unsure;
+            line.asking = false;
+            line.againNanos = clock.nanoTime() + line.pauseNanos;
+            line.pauseNanos = Math.min(PAUSE_NANOS_MAX, 2 * line.pauseNanos);
+            return;
+        }
+        var batches = take(line);
+        var subject = Subject.of(batches.getFirst());
+        if (refusal.isEmpty()) {
+            subject.claim().ifPresent(claim -> claims.put(line.producerId, claim));
+        }
+        List<AppendCommand> next = new ArrayList<>(batches.size());
+        for (var command : batches) {
+            if (!Subject.of(command).equals(subject)) {
+                next.add(command); // Of another transaction: it has a question of its own.
+            } else if (refusal.isPresent()) {
+                command.refuse(refusal.get());
+            } else {
+                next.add(command.confirmed());
+            }
+        }
+        if (!next.isEmpty()) {
+            appends.accept(next);
+        }
+    }
+
+    /// All that the line has, which is over then.
+    private ArrayDeque<AppendCommand> take(Line line) {
+        var batches = line.batches;
+        line.batches = new ArrayDeque<>();
+        held -= batches.size();
+        lines.remove(line.producerId);
+        return batches;
+    }
+
+    public boolean isEmpty() {
+        return lines.isEmpty();
+    }
+
+    /// Refuses what has waited too long, and asks again where it is time.
+    public void expire(long nowNanos) {
+        for (var line : List.copyOf(lines.values())) {
+            var asked = Subject.of(line.batches.getFirst());
+            line.batches.removeIf(command -> {
+                var over = command.deadlineNanos() - nowNanos <= 0;
+                if (over) {
+                    held--;
+                    command.refuse(line.unsure);
+                }
+                return over;
+            });
+            if (line.batches.isEmpty()) {
+                lines.remove(line.producerId);
+            } else if (line.againNanos - nowNanos <= 0
+                    || !Subject.of(line.batches.getFirst()).equals(asked)) {
+                ask(line);
+            }
+        }
+    }
+
+    /// This broker leads no longer: nothing that waits here was appended.
+    public void end(AppendRefusal refusal) {
+        for (var line : List.copyOf(lines.values())) {
+            take(line).forEach(command -> command.refuse(refusal));
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.weirlog.replication.core;
+
+import io.weirlog.common.Offset;
+import java.util.Optional;
+
+/// What a leader makes of the wish that the records before an offset be deleted.
+public sealed interface DeletionDecision {
+    /// They may go: the log is to begin at `start`, durably, and then [LeaderEvent.LogStartMoved] tells the followers.
+    record Delete(Offset start) implements DeletionDecision {}
+
+    /// They are gone: the log begins at `start` already.
+    record AlreadyGone(Offset start) implements DeletionDecision {}
+
+    /// What is not below the high watermark may still be truncated, and is not to be deleted by offset.
+    record BeyondHighWatermark(Offset start, Offset highWatermark) implements DeletionDecision {}
+
+    /// A new leader does not know yet how far its predecessor's watermark was.
+    record EndUnknown() implements DeletionDecision {}
+
+    /// @param epochStart where the leader's epoch began: what its predecessors had acknowledged lies before it
+    /// @param before empty: all that readers can see
+    static DeletionDecision of(LogOutline log, Offset epochStart, Offset highWatermark, Optional<Offset> before) {
+        var start = before.orElse(highWatermark);
+        if (before.isPresent() && !start.isAfter(log.start())) {
+            return new AlreadyGone(log.start());
+        }
+        boolean knowsItsEnd = !highWatermark.isBefore(epochStart);
+        if (!knowsItsEnd && (before.isEmpty() || start.isAfter(highWatermark))) {
+            return new EndUnknown();
+        }
+        if (start.isAfter(highWatermark)) {
+            return new BeyondHighWatermark(log.start(), highWatermark);
+        }
+        return start.isAfter(log.start()) ? new Delete(start) : new AlreadyGone(log.start());
+    }
+}

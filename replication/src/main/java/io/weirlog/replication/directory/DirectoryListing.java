@@ -1,0 +1,60 @@
+package io.weirlog.replication.directory;
+
+import io.weirlog.log.storage.DeletedDirectory;
+import io.weirlog.log.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// What is found in a data directory.
+///
+/// @param inUse names of partitions' directories
+/// @param deleted names of directories whose deletion the end of the node has interrupted
+/// @param foreign names of what is none of ours
+public record DirectoryListing(List<String> inUse, List<String> deleted, List<String> foreign) {
+    /// Written and deleted to see whether the directory works.
+    static final String PROBE = "write-probe";
+
+    /// Holds the position of the scrubber.
+    public static final String SCRUB_CHECKPOINT = "scrub-checkpoint";
+
+    /// See [FailedSyncs].
+    static final Pattern FAILED_SYNCS = Pattern.compile("failed-syncs\\.([0-9]{1,9})");
+
+    /// See [DirectoryGenerations].
+    static final Pattern GENERATION = Pattern.compile("generation\\.([1-9][0-9]{0,17})");
+
+    private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");
+    /// What an operator has to look at, and what other programs were deleting.
+    private static final Pattern OUT_OF_USE = Pattern.compile(".*\\.stray[0-9]*|.*-delete");
+
+    private static final Set<String> OWN = Set.of(
+            PROBE,
+            HighWatermarkCheckpoint.FILE,
+            HighWatermarkCheckpoint.FILE + ".tmp",
+            SCRUB_CHECKPOINT,
+            SCRUB_CHECKPOINT + ".tmp");
+
+    static DirectoryListing look(Storage storage, Path folder) throws IOException {
+        var inUse = new ArrayList<String>();
+        var deleted = new ArrayList<String>();
+        var foreign = new ArrayList<String>();
+        for (var name : storage.list(folder)) {
+            if (DeletedDirectory.isName(name)) {
+                deleted.add(name);
+                continue;
+            }
+            if (OWN.contains(name)
+                    || FAILED_SYNCS.matcher(name).matches()
+                    || GENERATION.matcher(name).matches()
+                    || OUT_OF_USE.matcher(name).matches()) {
+                continue;
+            }
+            (PARTITION.matcher(name).matches() ? inUse : foreign).add(name);
+        }
+        return new DirectoryListing(inUse, deleted, foreign);
+    }
+}

@@ -1,0 +1,68 @@
+package io.weirlog.replication.directory;
+
+import io.weirlog.replication.core.DiskHealth;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Knows the operations in flight on one disk, and how long the oldest has been waiting.
+///
+/// Its time is the sum of the pauses between calls of [#look], each counted with at most two ticks. So a process that
+/// is stopped or starved does not take its own delay for that of the disk.
+public final class DiskWatch {
+    /// How often [#look] is to be called.
+    public static final long TICK_MILLIS = 100;
+
+    private final DiskHealth health;
+    private final Set<Operation> inFlight = ConcurrentHashMap.newKeySet();
+    private long lookedMillis;
+    private volatile long runningMillis;
+    private volatile DiskHealth.Verdict verdict = DiskHealth.Verdict.PROMPT;
+
+    /// A call that waits for the disk until it is closed.
+    public final class Operation implements AutoCloseable {
+        private final long countsFromMillis;
+
+        private Operation(long countsFromMillis) {
+            this.countsFromMillis = countsFromMillis;
+        }
+
+        @Override
+        public void close() {
+            inFlight.remove(this);
+        }
+    }
+
+    public DiskWatch(long timeoutMillis, long nowMillis) {
+        this.health = new DiskHealth(timeoutMillis);
+        this.lookedMillis = nowMillis;
+    }
+
+    /// For any thread.
+    ///
+    /// @param allowanceMillis what a sound disk may need for it; only the wait beyond that counts
+    public Operation begin(long allowanceMillis) {
+        var operation = new Operation(runningMillis + allowanceMillis);
+        inFlight.add(operation);
+        return operation;
+    }
+
+    /// For one thread, which must not wait for any disk.
+    ///
+    /// @param otherWaitMillis of an operation that is timed elsewhere; 0 if there is none
+    public DiskHealth.Verdict look(long nowMillis, long otherWaitMillis) {
+        long running = runningMillis + Math.min(nowMillis - lookedMillis, 2 * TICK_MILLIS);
+        runningMillis = running;
+        lookedMillis = nowMillis;
+        long waitMillis = otherWaitMillis;
+        for (var operation : inFlight) {
+            waitMillis = Math.max(waitMillis, running - operation.countsFromMillis);
+        }
+        verdict = health.step(running, waitMillis);
+        return verdict;
+    }
+
+    /// That of the last look. For any thread.
+    public DiskHealth.Verdict verdict() {
+        return verdict;
+    }
+}

@@ -1,0 +1,71 @@
+package io.weirlog.replication.directory;
+
+import io.weirlog.log.storage.DeletedDirectory;
+import io.weirlog.log.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Puts aside partition directories that the metadata do not know, or whose log is damaged. They are renamed, never
+/// deleted: metadata that were lost or came from the wrong place must not cost anybody's data (M3). An operator deletes
+/// them.
+final class StrayDirectories {
+    private static final int STRAYS_OF_A_NAME_MAX = 1000;
+    private static final Pattern STRAY = Pattern.compile(".*\\.stray[0-9]*");
+
+    private StrayDirectories() {}
+
+    /// Renames `orders-3` to `orders-3.stray`, or to `orders-3.stray1` and so on if that is taken. Of a topic's
+    /// name that is too long for that the end is left out: `very-long~-3.stray`.
+    static Path quarantine(Storage storage, Path root, String name) throws IOException {
+        for (var attempt = 0; attempt < STRAYS_OF_A_NAME_MAX; attempt++) {
+            var suffix = ".stray" + (attempt == 0 ? "" : attempt);
+            var stray = root.resolve(withRoomFor(suffix, name) + suffix);
+            if (!storage.exists(stray)) {
+                storage.rename(root.resolve(name), stray);
+                storage.syncDirectory(root);
+                return stray;
+            }
+        }
+        throw new IOException("there are " + STRAYS_OF_A_NAME_MAX + " stray directories of " + name
+                + " already: delete those that are not needed");
+    }
+
+    /// The size of all files in the stray directories of a data directory. An operator may be deleting them meanwhile.
+    static long sizeBytes(Storage storage, Path root) {
+        var bytes = 0L;
+        for (var name : names(storage, root)) {
+            if (STRAY.matcher(name).matches()) {
+                for (var file : names(storage, root.resolve(name))) {
+                    bytes += sizeOrZero(storage, root.resolve(name).resolve(file));
+                }
+            }
+        }
+        return bytes;
+    }
+
+    private static List<String> names(Storage storage, Path directory) {
+        try {
+            return storage.list(directory);
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private static long sizeOrZero(Storage storage, Path file) {
+        try {
+            return storage.sizeBytes(file);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private static String withRoomFor(String suffix, String name) {
+        if (name.length() + suffix.length() <= DeletedDirectory.NAME_CHARS_MAX) {
+            return name;
+        }
+        var partition = "~" + name.substring(name.lastIndexOf('-'));
+        return name.substring(0, DeletedDirectory.NAME_CHARS_MAX - suffix.length() - partition.length()) + partition;
+    }
+}

@@ -1,0 +1,97 @@
+package io.weirlog.replication.execution;
+
+import io.weirlog.log.CleanerConfig;
+import io.weirlog.log.DelayedTasks;
+import io.weirlog.log.LogCleaner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/// Runs the work of a broker's partitions: on threads in production ([ThreadedExecution]), as events of a simulated
+/// clock in the simulator.
+///
+/// Nothing else in this package starts a thread, sleeps, waits for another thread or draws random numbers.
+public interface Execution {
+    /// What a pool is for.
+    enum Job {
+        /// The streams to and from other brokers.
+        STREAM,
+        /// Brings logs to stable storage.
+        SYNC,
+        /// Opens and recovers existing logs.
+        RECOVERY,
+        /// Waits for the disk several times for each log: creating, promoting and deleting them.
+        DISK_WAIT
+    }
+
+    /// Runs the turns of one owner of partitions, never two at a time.
+    Owner owner(int number, Turns turns);
+
+    Pool pool(Job job, int threads);
+
+    Timer timer();
+
+    /// Compacts logs.
+    LogCleaner cleaner(CleanerConfig config, ReplicationClock clock);
+
+    /// Waits until the signal has completed.
+    ///
+    /// @return false if `millisMax` was not enough
+    boolean await(CompletableFuture<?> signal, long millisMax) throws InterruptedException, ExecutionException;
+
+    /// For pauses that have to differ between brokers.
+    RandomGenerator random();
+
+    /// The work of an owner.
+    interface Turns {
+        /// Does what has come since the last turn; false if that was nothing.
+        boolean turn();
+
+        boolean isEmpty();
+
+        /// Whether a turn is needed after [#TICK_MILLIS] even if nothing comes.
+        boolean hasDeadlines();
+
+        /// A turn ended by an error; there are no more turns.
+        void died(Throwable cause);
+
+        long TICK_MILLIS = 50;
+    }
+
+    interface Owner {
+        /// Something has come. Cheap while the owner is busy; for any thread.
+        void wake();
+
+        /// As [#wake], for long work: the calling thread does not take the turn for it.
+        void wakeOwnThread();
+
+        /// Waits for a task that was handed to this owner. Not for the owner itself.
+        void await(CompletableFuture<?> task) throws InterruptedException, ExecutionException;
+
+        /// Ends once nothing is left to do, and waits for that.
+        void close();
+    }
+
+    /// Runs tasks beside each other. After [#shutdown] it throws
+    /// [java.util.concurrent.RejectedExecutionException].
+    interface Pool extends Executor {
+        /// Runs a task that waits for nothing, perhaps on the caller's thread, once that has ended what it is at.
+        void executeSoon(Runnable task);
+
+        /// Takes no more tasks.
+        void shutdown();
+
+        /// Waits for the tasks it has taken; false if `millisMax` was not enough.
+        boolean awaitEnd(long millisMax) throws InterruptedException;
+    }
+
+    /// Runs tasks later, one at a time.
+    interface Timer extends DelayedTasks {
+        /// Runs the task again and again, with a pause of `millis` before each run.
+        void every(long millis, Runnable task);
+
+        /// Starts no more tasks, and interrupts the one that is running.
+        void stop();
+    }
+}

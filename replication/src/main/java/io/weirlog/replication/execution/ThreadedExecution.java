@@ -1,0 +1,111 @@
+package io.weirlog.replication.execution;
+
+import io.weirlog.log.CleanerConfig;
+import io.weirlog.log.LogCleaner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+
+/// Threads of the operating system.
+public final class ThreadedExecution implements Execution {
+    /// Whoever brings something may do the work at once ([CallerRunsExecutor]).
+    public static final Execution HANDING_OVER = new ThreadedExecution(true);
+
+    /// Nobody does the work of an owner's thread: for owners whose disks may differ.
+    public static final Execution SEPARATE = new ThreadedExecution(false);
+
+    private final boolean handsOver;
+
+    private ThreadedExecution(boolean handsOver) {
+        this.handsOver = handsOver;
+    }
+
+    @Override
+    public Owner owner(int number, Turns turns) {
+        return new ShardThread(number, turns, handsOver);
+    }
+
+    @Override
+    public Pool pool(Job job, int threads) {
+        // The others wait for the disk together, and must not do so for an owner.
+        var handsOverHere = handsOver && (job == Job.STREAM || job == Job.SYNC);
+        return new ThreadPool(Executors.newFixedThreadPool(threads, factory(job)), handsOverHere);
+    }
+
+    private static ThreadFactory factory(Job job) {
+        return switch (job) {
+            case STREAM ->
+                Thread.ofPlatform().daemon().name("weirlog-stream-", 0).factory();
+            case SYNC -> Thread.ofPlatform().name("weirlog-sync-", 0).factory();
+            case RECOVERY -> Thread.ofPlatform().name("weirlog-open-", 0).factory();
+            case DISK_WAIT -> DiskWaitThread::new;
+        };
+    }
+
+    @Override
+    public Timer timer() {
+        return new TimerThread();
+    }
+
+    @Override
+    public LogCleaner cleaner(CleanerConfig config, ReplicationClock clock) {
+        return new LogCleaner(config, clock::wallMillis, clock::nanoTime);
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> signal, long millisMax) throws InterruptedException, ExecutionException {
+        try {
+            signal.get(millisMax, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return ThreadLocalRandom.current();
+    }
+
+    private record ThreadPool(ExecutorService threads, boolean handsOver) implements Pool {
+        private record Step(ThreadPool pool, Runnable task) implements CallerRunsExecutor.Task {
+            @Override
+            public void here() {
+                task.run();
+            }
+
+            @Override
+            public void elsewhere() {
+                pool.execute(task);
+            }
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            threads.execute(handsOver ? () -> CallerRunsExecutor.within(task) : task);
+        }
+
+        @Override
+        public void executeSoon(Runnable task) {
+            if (!handsOver || !CallerRunsExecutor.take(new Step(this, task))) {
+                execute(task);
+            }
+        }
+
+        @Override
+        public void shutdown() {
+            threads.shutdown();
+        }
+
+        @Override
+        public boolean awaitEnd(long millisMax) throws InterruptedException {
+            return threads.awaitTermination(millisMax, TimeUnit.MILLISECONDS);
+        }
+    }
+}

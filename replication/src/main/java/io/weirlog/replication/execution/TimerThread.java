@@ -1,0 +1,47 @@
+package io.weirlog.replication.execution;
+
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One thread for what is done every now and then, such as looking for files to delete, and for what is done some time
+/// later, such as deleting files that left their logs.
+final class TimerThread implements Execution.Timer {
+    private static final Logger LOG = LoggerFactory.getLogger(TimerThread.class);
+
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("weirlog-janitor").factory());
+
+    @Override
+    public void every(long millis, Runnable task) {
+        var _ = thread.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (RuntimeException | OutOfMemoryError e) {
+                        // The next one must come all the same.
+                        LOG.error("a periodic task failed", e);
+                    }
+                },
+                millis,
+                millis,
+                TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void schedule(Runnable task, long delayMillis) {
+        try {
+            var _ = thread.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("a delayed task comes too late: all is being closed", e);
+        }
+    }
+
+    @Override
+    public void stop() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.replication.execution;
+
+import org.jspecify.annotations.NullMarked;

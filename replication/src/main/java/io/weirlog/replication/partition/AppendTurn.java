@@ -1,0 +1,82 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the appends of a partition to its role, all of a turn at once, and tells when none waits any more.
+///
+/// For the owner thread.
+final class AppendTurn {
+    private final PartitionContext host;
+    private final RoleManager roles;
+    private final PublishedView published;
+    private final List<AppendCommand> collected = new ArrayList<>();
+    private @Nullable CompletableFuture<Void> quiet;
+
+    AppendTurn(PartitionContext host, RoleManager roles, PublishedView published) {
+        this.host = host;
+        this.roles = roles;
+        this.published = published;
+    }
+
+    void collect(AppendCommand command) {
+        collected.add(command);
+    }
+
+    /// Writes all that the turn collected, at once.
+    void end() {
+        var commands = List.copyOf(collected);
+        collected.clear();
+        roles.leader()
+                .ifPresentOrElse(
+                        leader -> leader.append(commands),
+                        () -> commands.forEach(command -> command.refuse(refusal())));
+        signalIfQuiet();
+    }
+
+    /// The partition has stopped.
+    void refuse() {
+        collected.forEach(command -> command.refuse(refusal()));
+        collected.clear();
+        signalIfQuiet();
+    }
+
+    private AppendRefusal refusal() {
+        return switch (published.current()) {
+            case PartitionView.Opening() ->
+                new AppendRefusal.NotLeader(Optional.empty(), host.assignment().leaderEpoch());
+            case PartitionView.Leading leading -> throw new IllegalStateException("refused while leading " + leading);
+            case PartitionView.Following following ->
+                new AppendRefusal.NotLeader(following.leader(), following.epoch());
+            case PartitionView.Failed(var message) -> new AppendRefusal.StorageFailed(message);
+            case PartitionView.Closed() -> new AppendRefusal.ShuttingDown();
+        };
+    }
+
+    boolean hasWaiters() {
+        return roles.leader().map(LeaderRole::hasWaiters).orElse(false);
+    }
+
+    void expire(long nowNanos) {
+        roles.leader().ifPresent(leader -> leader.expire(nowNanos));
+        signalIfQuiet();
+    }
+
+    /// Completes `signal` as soon as nothing waits for an acknowledgement.
+    void whenQuiet(CompletableFuture<Void> signal) {
+        quiet = signal;
+        signalIfQuiet();
+    }
+
+    /// To be called when somebody may have been answered.
+    void signalIfQuiet() {
+        if (quiet != null && !hasWaiters()) {
+            quiet.complete(null);
+        }
+    }
+}

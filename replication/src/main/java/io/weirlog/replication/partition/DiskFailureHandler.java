@@ -1,0 +1,290 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.log.DamagedLogException;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.storage.DiskFull;
+import io.weirlog.replication.append.AppendResult;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a partition's disk does to it, and how it comes back into service.
+///
+/// ```
+/// out of service because              until
+/// a write or sync of its log failed   the node starts again (L6)
+/// its data directory failed           the node starts again
+/// its disk is full                    there is room: it goes on as what it is by then
+/// damage prevents an opening or a     Repairs has mended or replaced the log (L3)
+///   write
+/// its first segment or its epochs     nobody counts on this replica: an empty log takes its place (L3)
+///   are lost beside such damage
+/// its log is missing or short (L3)    Shortfall allows it: the log is opened as it is
+/// ```
+///
+/// However it went out of service, it asks to be left out of the in-sync set (see [IsrSelfRemoval]). While it
+/// waits for room, retention, compaction and the leader's deletions continue. A log whose write has failed is
+/// reopened for that.
+///
+/// For the owner thread, but for [#mayFreeRoom].
+public final class DiskFailureHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskFailureHandler.class);
+    /// How long a damaged replica delays the start of its broker, if the controller does not let it leave.
+    private static final long LEAVING_MILLIS_MAX = 30_000;
+
+    /// How long a log whose write found no room waits before it is reopened without room. Recovery reads its end.
+    private static final long REOPEN_MILLIS = 30_000;
+
+    private final PartitionContext host;
+    private final HostServices services;
+    private final ReplicaLog log;
+    private final RoleManager roles;
+    private final PublishedView published;
+    private final IsrSelfRemoval departure;
+    private @Nullable Repair repair;
+    /// It is out of service until its disk has room again.
+    private volatile boolean awaitsRoom;
+    /// When it stopped for lack of room, or last began to follow without room.
+    private long followedMillis;
+    /// When it stopped for lack of room, or its log was last reopened without room.
+    private long reopenedMillis;
+
+    /// Brings a damaged replica back into service.
+    ///
+    /// @param sinceMillis when the damage was found
+    private record Repair(Predicate<PartitionAssignment> mayBegin, Runnable begin, long sinceMillis) {}
+
+    DiskFailureHandler(
+            PartitionContext host, HostServices services, ReplicaLog log, RoleManager roles, PublishedView published) {
+        this.host = host;
+        this.services = services;
+        this.log = log;
+        this.roles = roles;
+        this.published = published;
+        this.departure = new IsrSelfRemoval(services.self());
+    }
+
+    // Going out of service.
+
+    /// The log is damaged: `replaced` is run once nobody counts on this replica any more, and is to end in
+    /// [PartitionHost#open] or here again (L3).
+    public void stopUntilReplaced(Runnable replaced) {
+        repair = new Repair(departure::isThrough, replaced, services.nowMillis());
+        host.stop("its log is damaged and out of service until its records can come from its leader");
+    }
+
+    /// The log is damaged and closed, until [#resume] (L3).
+    void stopUntilRepaired() {
+        repair = new Repair(_ -> false, () -> {}, services.nowMillis());
+        host.stop("its log is damaged and out of service until it is repaired from other replicas");
+    }
+
+    /// Closes a log in service that cannot be repaired while it is open, unless a disk thread is changing it.
+    void closeIfIdle(OffsetRange suspect) {
+        if (!roles.isLogBusy() && !published.isFailed() && !published.isClosed()) {
+            closeForRepair(suspect);
+        }
+    }
+
+    private void closeForRepair(OffsetRange suspect) {
+        stopUntilRepaired();
+        log.letGo().ifPresent(damaged -> host.closeForRepair(damaged, suspect));
+    }
+
+    /// Whether the controller has taken this replica out of the complete ones at its request.
+    boolean hasLeft() {
+        return departure.isThrough(host.assignment());
+    }
+
+    /// @param open is to end in [PartitionHost#open], or in another outage
+    void resume(Runnable open) {
+        repair = null;
+        published.publish(new PartitionView.Opening());
+        open.run();
+    }
+
+    /// The log is missing or short: `open` is run once that can cost no other replica its records (L3).
+    public void stopUntilHarmless(ShortLog found, Runnable open) {
+        repair = new Repair(assignment -> found.mayServe(assignment, services.self()), open, services.nowMillis());
+        host.stop("its log is damaged and out of service while another replica may have more: " + found.describe());
+    }
+
+    /// Whether a damaged replica is about to leave the complete ones. A starting broker waits for that before it asks
+    /// to be put into service. Otherwise it could be elected first and become the last complete replica, which
+    /// cannot leave.
+    boolean isLeaving() {
+        var pending = repair;
+        var assignment = host.assignment();
+        return pending != null
+                && published.isFailed()
+                && services.nowMillis() - pending.sinceMillis() < LEAVING_MILLIS_MAX
+                && assignment.isComplete(services.self())
+                && assignment.hasCompleteBesides(services.self());
+    }
+
+    /// Another partition has met a failure of the disk.
+    public void directoryFailed(Path folder) {
+        var isThere = log.current().filter(openLog -> openLog.directory().startsWith(folder));
+        // One that waits for room would wait for ever.
+        if (isThere.isPresent() && (!published.isFailed() || awaitsRoom) && !published.isClosed()) {
+            awaitsRoom = false;
+            host.stop("its data directory has failed");
+        }
+    }
+
+    /// Its disk is full, and nothing is broken: the replica leaves the in-sync set, and goes on once there is room.
+    void outOfRoom(String message) {
+        LOG.warn("{} is out of service: {}", host.name(), message);
+        awaitsRoom = true;
+        followedMillis = services.nowMillis();
+        reopenedMillis = followedMillis;
+        host.stop(message);
+    }
+
+    /// After a sync that failed nobody knows what is on the disk (L6), on a full one too; a write that found no room
+    /// has only not been done.
+    void storageFailed(IOException failure) {
+        var openLog = log.current();
+        var hasStopped = published.isFailed();
+        if (openLog.isEmpty() || (hasStopped && !awaitsRoom)) {
+            return; // A sync that was under way met a log that had stopped before.
+        }
+        var failed = openLog.get();
+        if (DiskFull.isCauseOf(failure) && !failed.hasSyncFailed()) {
+            if (hasStopped) {
+                stopFollowing();
+            } else {
+                LOG.warn("{}: {}", host.name(), failure.getMessage());
+                outOfRoom("its disk is full: it goes on " + PartitionView.Failed.UNTIL_ROOM);
+            }
+            return;
+        }
+        awaitsRoom = false;
+        if (DamagedLogException.isCauseOf(failure) && !failed.hasSyncFailed()) {
+            LOG.error("{} takes no more writes: its log is damaged (L3)", host.name(), failure);
+            closeForRepair(DamagedLogException.suspectOf(failure));
+            return;
+        }
+        LOG.error("{} takes no more writes: its log failed (L6)", host.name(), failure);
+        host.stop("the log failed and takes no more writes until the node restarts");
+        services.failures().failed(failed, failure);
+    }
+
+    /// How the JVM reports a mapped page that cannot be read or written, if the log has not dealt with it.
+    void pageUnreadable(InternalError failure) {
+        log.current()
+                .ifPresentOrElse(
+                        openLog -> storageFailed(openLog.failed(failure)),
+                        () -> LOG.error("{}: a page of its log cannot be read", host.name(), failure));
+    }
+
+    // Out of service.
+
+    void tick() {
+        leaveIfFailed();
+        if (repair != null) {
+            host.signalIfSettled();
+        }
+        resumeIfThereIsRoom();
+        reopenWithoutRoom();
+        followWithoutRoom();
+    }
+
+    /// Whether the replica waits for room with a log from which records can be deleted. For any thread.
+    public boolean mayFreeRoom(PartitionLog openLog) {
+        return awaitsRoom && published.isFailed() && !openLog.isPoisoned();
+    }
+
+    /// Nothing can be deleted from a log whose write has failed, and deleting may be the only way to get room.
+    private void reopenWithoutRoom() {
+        var nowMillis = services.nowMillis();
+        if (!awaitsRoom || !published.isFailed() || roles.isLogBusy() || nowMillis - reopenedMillis < REOPEN_MILLIS) {
+            return;
+        }
+        log.current()
+                .filter(openLog -> openLog.isPoisoned() && openLog.mayBeReopened())
+                .ifPresent(poisoned -> {
+                    reopenedMillis = nowMillis;
+                    stopFollowing();
+                    var _ = log.letGo();
+                    host.reopen(poisoned);
+                });
+    }
+
+    /// The log has been opened: begins its role, unless the replica still waits for room.
+    void opened(PartitionLog openLog) {
+        if (awaitsRoom && published.isFailed()) {
+            resumeIfThereIsRoom();
+        } else {
+            awaitsRoom = false;
+            roles.take(openLog);
+        }
+    }
+
+    /// The leader's log start comes only over the stream.
+    private void followWithoutRoom() {
+        var nowMillis = services.nowMillis();
+        if (awaitsRoom
+                && !roles.hasRole()
+                && !roles.isLogBusy()
+                && nowMillis - followedMillis >= FollowerRole.WITHOUT_ROOM_RETRY_MILLIS) {
+            followedMillis = nowMillis;
+            log.current().filter(this::mayFreeRoom).ifPresent(roles::follow);
+        }
+    }
+
+    /// Ends the role of a replica that waits for room, if it has one.
+    void stopFollowing() {
+        roles.end(AppendResult.UnknownCause.STORAGE_FAILED, "its disk is full");
+    }
+
+    /// To be called whenever the partition has stopped or the metadata say something new of it.
+    void leaveIfFailed() {
+        if (!published.isFailed()) {
+            return;
+        }
+        var assignment = host.assignment();
+        departure
+                .ask(assignment, services.nowMillis())
+                .ifPresent(proposal -> services.isrProposals()
+                        .propose(
+                                new IsrController.Change(assignment.id(), proposal),
+                                outcome -> host.later(() -> departed(outcome))));
+        var pending = repair;
+        if (pending != null && pending.mayBegin().test(assignment)) {
+            resume(pending.begin());
+        }
+    }
+
+    private void departed(IsrController.Outcome outcome) {
+        departure.answered(outcome);
+        leaveIfFailed();
+    }
+
+    /// As what it is by then. If it was elected meanwhile no better one was left, and leading takes no room by itself.
+    private void resumeIfThereIsRoom() {
+        var current = log.current();
+        if (!awaitsRoom || current.isEmpty() || !published.isFailed() || roles.isLogBusy()) {
+            return;
+        }
+        var openLog = current.get();
+        var needsNone = host.assignment().isLedBy(services.self()) && !openLog.isPoisoned();
+        if (!openLog.mayBeReopened() || (!needsNone && !services.room().mayResume(openLog.directory()))) {
+            return;
+        }
+        LOG.info("{} goes on: there is room on its disk", host.name());
+        awaitsRoom = false;
+        stopFollowing();
+        if (openLog.isPoisoned()) {
+            var _ = log.letGo();
+            published.publish(new PartitionView.Opening());
+            host.reopen(openLog);
+        } else {
+            roles.take(openLog);
+        }
+    }
+}

@@ -1,0 +1,301 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.core.FollowerEffect;
+import io.weirlog.replication.core.FollowerEvent;
+import io.weirlog.replication.core.FollowerMessage;
+import io.weirlog.replication.core.FollowerPartition;
+import io.weirlog.replication.core.LogOutline;
+import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.link.FromLeader;
+import io.weirlog.replication.link.LeaderLink;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Another broker leads the partition and this one keeps a copy.
+///
+/// A role that begins while the replica is out of service for lack of room takes no batches. It only deletes what the
+/// leader has deleted, which may be the way to get room.
+public final class FollowerRole implements PartitionRole, LeaderLink.User {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerRole.class);
+    private static final long RETRY_MILLIS = 200;
+    /// How often a replica without room asks for its leader's log start. Each time the leader begins to send batches.
+    static final long WITHOUT_ROOM_RETRY_MILLIS = 5_000;
+
+    private static final String DISK_NEARLY_FULL =
+            "its disk has less left than followers may take: it follows again " + PartitionView.Failed.UNTIL_ROOM;
+
+    private final RoleContext host;
+    private final HostServices services;
+    private final PublishedView published;
+    private final PartitionAssignment assignment;
+    private final PartitionLog log;
+    private final LeaderLink link;
+    private final FollowerPartition follower;
+    private final boolean hasRoom;
+    private final NewestMoved moved = new NewestMoved();
+    private final FollowerInbox inbox = new FollowerInbox(this::step);
+
+    /// @param assignment with a leader
+    /// @param lastSession that no attempt of this replica to follow has the number of
+    FollowerRole(
+            RoleContext host,
+            HostServices services,
+            PublishedView published,
+            PartitionAssignment assignment,
+            PartitionLog openLog,
+            StreamSession lastSession) {
+        this.host = host;
+        this.services = services;
+        this.published = published;
+        this.assignment = assignment;
+        this.log = openLog;
+        this.hasRoom = !published.isFailed();
+        this.link = services.links().to(assignment.leader().orElseThrow());
+        this.follower = new FollowerPartition(
+                terms(assignment, services.self(), hasRoom ? RETRY_MILLIS : WITHOUT_ROOM_RETRY_MILLIS),
+                LogOutline.of(openLog),
+                published.highWatermark(),
+                lastSession,
+                services.nowMillis());
+    }
+
+    private static FollowerPartition.Terms terms(PartitionAssignment assignment, BrokerId self, long retryMillis) {
+        var ownEpoch = assignment
+                .metadata()
+                .epochOf(self)
+                .orElseThrow(() -> new IllegalStateException("this broker is not registered"));
+        return new FollowerPartition.Terms(
+                assignment.leaderEpoch(), ownEpoch, assignment.logConfig().durability(), retryMillis);
+    }
+
+    void start() {
+        changed(assignment);
+        if (!hasRoom) {
+            step(new FollowerEvent.OutOfRoom());
+        }
+        try {
+            // What may not have been noted when the log was cut.
+            noteCut();
+        } catch (SystemLimitException e) {
+            host.limitReached(e);
+            return;
+        } catch (IOException e) {
+            host.storageFailed(e);
+            return;
+        }
+        link.attach(assignment.id(), this, services.nowMillis());
+    }
+
+    @Override
+    public Offset highWatermark() {
+        return follower.highWatermark();
+    }
+
+    // From the link, by any thread.
+
+    @Override
+    public void connected() {
+        deliver(FollowerEvent.Connected::new, FollowerInbox.NOTHING);
+    }
+
+    @Override
+    public void disconnected() {
+        deliver(FollowerEvent.Disconnected::new, FollowerInbox.NOTHING);
+    }
+
+    @Override
+    public void received(FromLeader message, Runnable done) {
+        // A `Moved` holds no memory of the network, so it may outlive `done`.
+        moved.add(message.message())
+                .ifPresentOrElse(waiting -> deliver(() -> new FollowerEvent.Received(waiting.take()), done), done);
+    }
+
+    private void deliver(Supplier<FollowerEvent> event, Runnable release) {
+        var unclaimed = new AtomicReference<>(release);
+        host.whileIn(
+                this,
+                () -> inbox.add(event, unclaimed.getAndSet(FollowerInbox.NOTHING)),
+                () -> unclaimed.get().run());
+    }
+
+    // On the owner's thread.
+
+    @Override
+    public void synced() {
+        inbox.add(FollowerEvent.Synced::new, FollowerInbox.NOTHING);
+    }
+
+    @Override
+    public void tick(long nowMillis) {
+        if (!inbox.isPaused()) {
+            step(new FollowerEvent.Tick(nowMillis));
+        }
+    }
+
+    @Override
+    public long restMillis() {
+        return follower.restMillis();
+    }
+
+    @Override
+    public void changed(PartitionAssignment changed) {
+        step(new FollowerEvent.Assigned(
+                changed.isComplete(services.self()),
+                changed.logConfig().wasCompacted(),
+                changed.elections().cleanSince(),
+                changed.allowsLossAt(services.self())));
+    }
+
+    @Override
+    public void end(AppendResult.UnknownCause cause, String message) {
+        // Otherwise the leader takes it for a follower as long as the stream lasts, and wants it in the in-sync
+        // set.
+        link.say(assignment.id(), new FollowerMessage.Close(follower.session()));
+        link.detach(assignment.id(), this);
+        inbox.clear();
+    }
+
+    @Override
+    public void leaveTo(FormerRoles former) {
+        former.followed(follower.session());
+    }
+
+    private void step(FollowerEvent event) {
+        for (var effect : follower.step(event)) {
+            try {
+                run(effect);
+            } catch (SystemLimitException e) {
+                host.limitReached(e);
+                return;
+            } catch (IOException e) {
+                host.storageFailed(e);
+                return;
+            }
+        }
+    }
+
+    private void run(FollowerEffect effect) throws IOException {
+        switch (effect) {
+            case FollowerEffect.Send(var message) -> {
+                if (hasRoom && message instanceof FollowerMessage.Close) {
+                    services.stats().refuse(BadInput.BATCHES);
+                }
+                link.say(assignment.id(), message);
+            }
+            case FollowerEffect.CutLog(var end) -> {
+                LOG.info("{}: cuts its log from {} to {}", host.name(), log.logEndOffset(), end);
+                runOnDisk("truncate its log", () -> {
+                    log.truncateTo(end);
+                    noteCut();
+                    return () -> step(new FollowerEvent.LogCut());
+                });
+            }
+            case FollowerEffect.StartLogAt(var start) -> {
+                LOG.info(
+                        "{}: drops its log from {} to {}, and begins anew at {}",
+                        host.name(),
+                        log.logStartOffset(),
+                        log.logEndOffset(),
+                        start);
+                runOnDisk("begin its log anew", () -> {
+                    log.truncateFullyAndStartAt(start);
+                    noteCut();
+                    return () -> step(new FollowerEvent.LogCut());
+                });
+            }
+            case FollowerEffect.ReportLeaderLacks(var from) ->
+                LOG.error(
+                        "{}: this replica keeps its log and does not follow. Stop broker {}: it leads without the"
+                                + " committed records from offset {} to {}, though its election was clean (R12)",
+                        host.name(),
+                        assignment.leader().orElseThrow(),
+                        from,
+                        follower.highWatermark());
+            case FollowerEffect.NoteDroppedDeletes(var end) -> {
+                // A leader of version 0.1.0 does not say what it lacks, not even of a log that is not compacted.
+                if (log.config().wasCompacted()) {
+                    log.compaction().deletes().noteUpTo(end);
+                }
+            }
+            case FollowerEffect.Append(var batches) -> {
+                if (!services.room().mayFollow(log.directory())) {
+                    host.outOfRoom(DISK_NEARLY_FULL);
+                } else if (log.isMarkedClean() || beginsEpoch(batches)) {
+                    runOnDisk("append its leader's batches", () -> append(batches));
+                } else {
+                    append(batches).run();
+                }
+            }
+            case FollowerEffect.SyncLog() -> host.requestSync();
+            case FollowerEffect.AnnounceHighWatermark(var end) -> {
+                published.announce(end);
+                published.wakeReaders(end);
+            }
+            case FollowerEffect.DeleteRecordsBefore(var start) -> log.deleteRecordsBefore(start);
+        }
+    }
+
+    /// The log has been cut: no note of its watermark may reach beyond its end.
+    private void noteCut() throws IOException {
+        services.watermarks().cut(assignment.id(), log);
+    }
+
+    /// The machine has no further effect after one that ends up here.
+    private void runOnDisk(String what, LogWork.Step step) {
+        LogWork.Step resuming = () -> {
+            var next = step.run();
+            return () -> {
+                next.run();
+                inbox.resume();
+            };
+        };
+        host.runOnDisk(this, what, resuming, inbox.pause());
+    }
+
+    /// The machine has validated the lengths, and that no batch is of an epoch after the leader's.
+    private boolean beginsEpoch(ByteBuffer batches) {
+        int latest = log.latestEpoch().map(LeaderEpoch::value).orElse(-1);
+        if (latest == assignment.leaderEpoch().value()) {
+            return false;
+        }
+        var position = batches.position();
+        while (position < batches.limit()) {
+            var batch = RecordBatch.at(batches, position);
+            if (batch.leaderEpoch() != latest) {
+                return true;
+            }
+            position += batch.sizeBytes();
+        }
+        return false;
+    }
+
+    /// Returns what the owner does next.
+    private Runnable append(ByteBuffer batches) throws IOException {
+        try {
+            log.appendAsFollower(batches);
+        } catch (MalformedBatchException e) {
+            LOG.warn(
+                    "{}: the leader {} sent what its log cannot take: {}",
+                    host.name(),
+                    assignment.leader(),
+                    e.getMessage());
+            return () -> step(new FollowerEvent.BatchesRejected());
+        }
+        return () -> {
+            step(new FollowerEvent.Appended());
+            host.flushIfDue();
+        };
+    }
+}

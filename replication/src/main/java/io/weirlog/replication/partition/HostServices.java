@@ -1,0 +1,33 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.replication.directory.StorageFailures;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.link.LeaderLinks;
+import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.sync.SyncScheduler;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/// What all partitions of a broker share.
+///
+/// @param lagMax `replica.lag.time.max.ms`: who was not caught up for longer leaves the in-sync set
+public record HostServices(
+        BrokerId self,
+        ReplicationClock clock,
+        SyncScheduler syncer,
+        ReplicaTransport transport,
+        LeaderLinks links,
+        IsrProposals isrProposals,
+        Duration lagMax,
+        StorageFailures failures,
+        DiskSpace room,
+        RepairQueue repairs,
+        KnownWatermarks watermarks,
+        ReplicationStats stats) {
+    /// The clock's monotonic time.
+    public long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    }
+}

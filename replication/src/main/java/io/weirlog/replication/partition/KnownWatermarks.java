@@ -1,0 +1,243 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogOpenException;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.storage.Storage;
+import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.HighWatermarkCheckpoint;
+import io.weirlog.replication.directory.StorageFailures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Saves the partitions' high watermarks periodically, one file for each data directory, and knows those of the former
+/// life until their logs are open.
+///
+/// Records below a watermark are committed for good, so an old value is as true as a new one, as long as the log still
+/// holds what it held then. A log that lost its end and grew again with other records does not. Therefore:
+///
+/// - A watermark is lowered to the end of its log when the log is opened or truncated.
+/// - The lowered watermark is written before anything is appended ([#cut]).
+///
+/// Until then the file keeps the former value, through any number of starts: it is the only evidence that a log is
+/// missing or has lost its end ([ShortLog]).
+public final class KnownWatermarks {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownWatermarks.class);
+
+    private final Storage storage;
+    private final Map<Path, Folder> folders = new ConcurrentHashMap<>();
+
+    /// What is known of the partitions in one data directory.
+    private final class Folder {
+        private final Path path;
+        /// Guarded by this object, for moments only: owners of partitions ask, also for those on other disks.
+        private final Map<TopicPartition, Offset> known;
+        /// The watermarks of the former life whose logs have not been opened yet. Guarded by this object.
+        private final Map<TopicPartition, Offset> former;
+        /// Partitions for which the file may hold more than [#known] does. Guarded by this object.
+        private final Set<TopicPartition> lowered = new HashSet<>();
+        /// Held while the disk works.
+        private final ReentrantLock writing = new ReentrantLock();
+        /// What the file holds; null if nobody knows. Under the lock for writing.
+        private @Nullable Map<TopicPartition, Offset> written;
+
+        Folder(Path path, Map<TopicPartition, Offset> known) {
+            this.path = path;
+            this.known = new HashMap<>(known);
+            this.former = new HashMap<>(known);
+        }
+
+        synchronized Offset get(TopicPartition id) {
+            return known.getOrDefault(id, Offset.ZERO);
+        }
+
+        synchronized Optional<Offset> former(TopicPartition id) {
+            return Optional.ofNullable(former.get(id));
+        }
+
+        synchronized Offset opened(TopicPartition id, Offset end) {
+            former.remove(id);
+            known.putIfAbsent(id, Offset.ZERO);
+            lower(id, end);
+            return get(id);
+        }
+
+        /// @return whether the file may hold more than that
+        synchronized boolean lower(TopicPartition id, Offset end) {
+            if (get(id).isAfter(end)) {
+                known.put(id, end);
+                lowered.add(id);
+            }
+            return lowered.contains(id);
+        }
+
+        /// A watermark that was lowered during the write has to be written again.
+        private synchronized void saved(Map<TopicPartition, Offset> noted) {
+            lowered.removeIf(id -> !noted.getOrDefault(id, Offset.ZERO).isAfter(get(id)));
+        }
+
+        synchronized void forget(TopicPartition id) {
+            known.remove(id);
+            former.remove(id);
+        }
+
+        synchronized void keepOnly(Set<TopicPartition> ids) {
+            known.keySet().retainAll(ids);
+        }
+
+        /// An owner whose log was cut meanwhile comes after this, and sees what is to be written. Nothing is
+        /// lowered here: the file may tell of more, and only the owner takes that back.
+        ///
+        /// @return whether a watermark has risen
+        synchronized boolean note(Map<TopicPartition, Supplier<PartitionView>> views) {
+            var hasRisen = false;
+            for (var view : views.entrySet()) {
+                var before = get(view.getKey());
+                var now = watermark(view.getValue().get(), path).filter(offset -> !offset.isBefore(before));
+                if (now.isPresent()) {
+                    known.put(view.getKey(), now.get());
+                    hasRisen |= now.get().isAfter(before);
+                }
+            }
+            return hasRisen;
+        }
+
+        private synchronized Map<TopicPartition, Offset> copy() {
+            return new HashMap<>(known); // Not `Map.copyOf`: see `TopicPartition`.
+        }
+
+        void write() throws IOException {
+            writing.lock();
+            try {
+                var noted = copy();
+                if (!noted.equals(written)) {
+                    // Until it is there, nobody knows which of the two the file holds.
+                    written = null;
+                    HighWatermarkCheckpoint.write(storage, path, noted);
+                    written = noted;
+                }
+                saved(noted);
+            } finally {
+                writing.unlock();
+            }
+        }
+    }
+
+    private KnownWatermarks(Storage storage) {
+        this.storage = storage;
+    }
+
+    /// Reads the files of all data directories that work.
+    ///
+    /// @throws LogOpenException if a newer program wrote one of them
+    public static KnownWatermarks read(Storage storage, DataDirectories directories) throws LogOpenException {
+        var result = new KnownWatermarks(storage);
+        for (var folder : directories.online()) {
+            try {
+                result.folders.put(folder, result.new Folder(folder, HighWatermarkCheckpoint.read(storage, folder)));
+                // The former life may have died between the rename and the sync. Its older file must not come back.
+                storage.syncDirectory(folder);
+            } catch (LogOpenException e) {
+                throw e;
+            } catch (IOException e) {
+                LOG.error("the data directory {} cannot be used: its partitions stay out of service", folder, e);
+                directories.fail(folder, e.toString());
+            }
+        }
+        return result;
+    }
+
+    /// The watermark that the former life saved, until the log has been opened. A missing log is placed anew, so it
+    /// may have been in another data directory.
+    ///
+    /// @param directory of the log
+    public Optional<Offset> ofFormerLife(TopicPartition id, Path directory) {
+        return of(StorageFailures.folderOf(directory))
+                .former(id)
+                .or(() -> folders.values().stream()
+                        .flatMap(folder -> folder.former(id).stream())
+                        .max(Offset::compareTo));
+    }
+
+    /// The log is taken into use: returns its known watermark, within the log. This writes nothing, so that one write
+    /// serves the many logs that a power failure may have shortened.
+    public Offset opened(TopicPartition id, PartitionLog log) {
+        var own = of(log);
+        folders.values().stream().filter(folder -> !folder.equals(own)).forEach(folder -> folder.forget(id));
+        var atMost = own.opened(id, log.logEndOffset());
+        return atMost.isBefore(log.logStartOffset()) ? log.logStartOffset() : atMost;
+    }
+
+    private Folder of(PartitionLog log) {
+        return of(StorageFailures.folderOf(log.directory()));
+    }
+
+    private Folder of(Path path) {
+        return folders.computeIfAbsent(path, unknown -> new Folder(unknown, Map.of()));
+    }
+
+    /// Lowers the watermark of an opened log to the log's start, which it returns. [#cut] saves that.
+    public Offset distrust(TopicPartition id, PartitionLog log) {
+        var start = log.logStartOffset();
+        of(log).lower(id, start);
+        return start;
+    }
+
+    /// To be called after a log was opened or truncated, before anything is appended to it. Waits for the disk only if
+    /// the file may hold a watermark beyond the log's end.
+    void cut(TopicPartition id, PartitionLog log) throws IOException {
+        var folder = of(log);
+        if (folder.lower(id, log.logEndOffset())) {
+            folder.write();
+        }
+    }
+
+    /// The partition's log is gone.
+    public void forget(TopicPartition id, PartitionLog log) {
+        of(log).forget(id);
+    }
+
+    /// Forgets all other partitions, for they have nothing here any more.
+    public void keepOnly(Set<TopicPartition> ids) {
+        folders.values().forEach(folder -> folder.keepOnly(ids));
+    }
+
+    /// Notes where the partitions of a data directory are now. Those that serve nobody stay as they were noted.
+    ///
+    /// @return whether a watermark has risen
+    public boolean write(Path path, Map<TopicPartition, Supplier<PartitionView>> views) throws IOException {
+        var folder = of(path);
+        var hasRisen = folder.note(views);
+        folder.write();
+        return hasRisen;
+    }
+
+    /// The view first, then the log: if the log is cut in between, what is noted is within it all the same.
+    private static Optional<Offset> watermark(PartitionView view, Path folder) {
+        return switch (view) {
+            case PartitionView.Leading leading -> within(leading.log(), leading.highWatermark(), folder);
+            case PartitionView.Following following -> within(following.log(), following.highWatermark(), folder);
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
+        };
+    }
+
+    private static Optional<Offset> within(PartitionLog log, Offset watermark, Path folder) {
+        if (!StorageFailures.folderOf(log.directory()).equals(folder)) {
+            return Optional.empty();
+        }
+        var end = log.logEndOffset();
+        return Optional.of(watermark.isAfter(end) ? end : watermark);
+    }
+}

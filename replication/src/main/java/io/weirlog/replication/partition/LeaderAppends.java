@@ -1,0 +1,292 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.Durability;
+import io.weirlog.common.Invariant;
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.RepeatedBatches;
+import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendPlan;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.append.LeaderTransactions;
+import io.weirlog.replication.append.MarkerAppend;
+import io.weirlog.replication.append.PendingAppends;
+import io.weirlog.replication.append.PendingAppends.Pending;
+import io.weirlog.replication.core.LeaderPartition;
+import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.link.FreshBatches;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The appends to a partition that this broker leads: writes them, and answers each as soon as the log is as
+/// safe as its acks ask for. On the owner's thread.
+final class LeaderAppends {
+    private static final int PENDING_APPENDS_MAX = 100_000;
+    private static final int WRITTEN_MAX = 1_000;
+    private static final String OPEN_FILES = "open files, which whoever runs it has to raise (LimitNOFILE, ulimit -n)";
+
+    private final RoleContext host;
+    private final HostServices services;
+    private final PartitionLog log;
+    private final LeaderPartition leader;
+    private final LeaderTransactions transactions;
+    private final Runnable appended;
+    private final Durability durability;
+    private final PendingAppends awaitingLocal = new PendingAppends(PENDING_APPENDS_MAX);
+    private final PendingAppends awaitingHighWatermark = new PendingAppends(PENDING_APPENDS_MAX);
+    /// Writes that the watermark has not passed; not all of them if there are very many.
+    private final ArrayDeque<Written> written = new ArrayDeque<>();
+
+    private record Written(Offset end, long nanos) {}
+
+    /// What has just been written, and from where on, until its memory is given back.
+    private List<ByteBuffer> latest = List.of();
+
+    private Offset latestBase = Offset.ZERO;
+
+    /// @param leader asked only: its events are the role's affair
+    /// @param transactions lets in what belongs to one
+    /// @param appended run after each write, which [#fresh] has meanwhile
+    LeaderAppends(
+            RoleContext host,
+            HostServices services,
+            PartitionLog log,
+            LeaderPartition leader,
+            LeaderTransactions transactions,
+            Runnable appended) {
+        this.host = host;
+        this.services = services;
+        this.log = log;
+        this.leader = leader;
+        this.transactions = transactions;
+        this.appended = appended;
+        this.durability = log.config().durability();
+    }
+
+    /// Refuses what is too late, unexpected or too much, and writes the rest in this order, at once.
+    void append(List<AppendCommand> collected, PartitionMetadata metadata) {
+        var nowNanos = services.clock().nanoTime();
+        var admitted = admit(collected, metadata, nowNanos);
+        var isWritten = false;
+        try {
+            isWritten = admitted.accepted().isEmpty() || write(admitted.accepted(), nowNanos);
+        } finally {
+            // Nobody else knows of them, if something was thrown.
+            if (!isWritten) {
+                admitted.repeated().forEach(repeated -> {
+                    repeated.command().batch().close();
+                    repeated.command().complete(failedWrite("the log failed"));
+                });
+            }
+        }
+        if (isWritten) {
+            admitted.repeated().forEach(this::answerRepeated);
+        }
+    }
+
+    private AppendPlan admit(List<AppendCommand> collected, PartitionMetadata metadata, long nowNanos) {
+        var admitted = new AppendPlan(collected.size(), log.config().importing());
+        var admission = log.admission();
+        var full = awaitingLocal.isFull() || awaitingHighWatermark.isFull();
+        for (var command : collected) {
+            var obstacle = obstacle(command, metadata, nowNanos, full);
+            var transaction = command.transaction();
+            if (command.imported()) {
+                admitted.admitImported(command, admission, log, obstacle);
+            } else if (transaction.isPresent()) {
+                transactions.admit(command, transaction.get(), admitted, admission, obstacle);
+            } else {
+                admitted.admit(command, admission, obstacle);
+            }
+        }
+        return admitted;
+    }
+
+    private Optional<AppendRefusal> obstacle(
+            AppendCommand command, PartitionMetadata metadata, long nowNanos, boolean full) {
+        if (command.deadlineNanos() - nowNanos <= 0) {
+            return Optional.of(new AppendRefusal.TimedOut());
+        }
+        if (command.epoch().isPresent() && !command.epoch().get().equals(leader.epoch())) {
+            return Optional.of(new AppendRefusal.NotLeader(Optional.of(services.self()), leader.epoch()));
+        }
+        if (command.imported() != log.config().importing() && !isMarker(command)) {
+            return Optional.of(command.imported() ? new AppendRefusal.NotImporting() : new AppendRefusal.Importing());
+        }
+        if (full) {
+            return Optional.of(new AppendRefusal.Overloaded("appends waiting for an acknowledgement"));
+        }
+        return command.acks() == Acks.ALL && !leader.hasEnoughInSync()
+                ? Optional.of(
+                        new AppendRefusal.NotEnoughReplicas(metadata.inSync().size(), metadata.inSyncMin()))
+                : Optional.empty();
+    }
+
+    private static boolean isMarker(AppendCommand command) {
+        return command.transaction().filter(MarkerAppend.class::isInstance).isPresent();
+    }
+
+    /// Answers as the first one was or will be: once that is as safe as the acks ask for. It was appended, so that it
+    /// cannot be said not to be there, however little time or room is left to wait.
+    private void answerRepeated(AppendPlan.Repeated repeated) {
+        var command = repeated.command();
+        if (repeated.end().isAfter(log.logEndOffset())) {
+            command.refuse(new AppendRefusal.Overloaded(OPEN_FILES)); // As its first coming in this turn.
+            return;
+        }
+        var reused = repeated.first().flatMap(place -> reuse(command, place.baseOffset()));
+        command.batch().close();
+        var first = repeated.first()
+                .map(place -> new AppendResult.First(
+                        place.baseOffset(),
+                        log.epochAt(place.baseOffset()).orElse(leader.epoch()),
+                        place.timestampMillis()));
+        if (awaitingLocal.isFull() || awaitingHighWatermark.isFull()) {
+            command.complete(new AppendResult.Unknown(
+                    AppendResult.UnknownCause.TIMED_OUT,
+                    "it was appended before, but too many appends wait for an acknowledgement to wait for this one"));
+            return;
+        }
+        await(command, repeated.end(), new AppendResult.Repeated(first, command.offsetCount(), 0, durability, reused));
+        awaitingLocal.completeUpTo(leader.localEnd(), 1);
+        awaitingHighWatermark.completeUpTo(leader.highWatermark(), leader.inSyncCount());
+    }
+
+    private Optional<AppendResult.Reused> reuse(AppendCommand command, Offset first) {
+        var batch = command.batch().buffer();
+        if (command.imported() || !RepeatedBatches.differ(log, first, batch)) {
+            return Optional.empty();
+        }
+        var header = RecordBatch.of(batch);
+        return Optional.of(
+                new AppendResult.Reused(header.baseSequence(), log.admission().nextSequence(header.producerId())));
+    }
+
+    /// False if that failed: then the partition has stopped.
+    private boolean write(List<AppendCommand> accepted, long begunNanos) {
+        try {
+            return tryWrite(accepted, begunNanos);
+        } finally {
+            latest = List.of();
+            accepted.forEach(command -> command.batch().close());
+        }
+    }
+
+    private boolean tryWrite(List<AppendCommand> accepted, long begunNanos) {
+        var wallMillis = services.clock().wallMillis();
+        List<ByteBuffer> batches = new ArrayList<>(accepted.size());
+        accepted.forEach(command -> batches.add(command.batch().buffer()));
+        var base = log.logEndOffset();
+        try {
+            log.append(batches, leader.epoch(), wallMillis);
+            latest = batches;
+            latestBase = base;
+        } catch (SystemLimitException e) {
+            host.warnOf(e);
+            written(accepted, base, wallMillis, begunNanos);
+            return true;
+        } catch (IOException e) {
+            // Part of it may have reached the disk, and recovery keeps whole batches.
+            accepted.forEach(command -> command.complete(failedWrite("writing failed")));
+            host.storageFailed(e);
+            return false;
+        } catch (RuntimeException e) {
+            // The partition stops, and answers only the appends that wait already.
+            accepted.forEach(command -> command.complete(failedWrite("writing failed")));
+            throw e;
+        }
+        written(accepted, base, wallMillis, begunNanos);
+        return true;
+    }
+
+    /// Lets those wait that are in the log, and turns the others away, for which no file could be opened.
+    private void written(List<AppendCommand> accepted, Offset from, long wallMillis, long begunNanos) {
+        var base = from;
+        var logEnd = log.logEndOffset();
+        var writtenNanos = services.clock().nanoTime();
+        for (var command : accepted) {
+            if (base.equals(logEnd)) {
+                command.refuse(new AppendRefusal.Overloaded(OPEN_FILES));
+                continue;
+            }
+            var end = base.plus(command.offsetCount());
+            command.written(begunNanos, writtenNanos);
+            await(
+                    command,
+                    end,
+                    new AppendResult.Appended(base, command.offsetCount(), leader.epoch(), wallMillis, 0, durability));
+            base = end;
+        }
+        Invariant.check(base.equals(logEnd), "%s: appended to %s, ends at %s", host.name(), base, logEnd);
+        if (base.equals(from)) {
+            return;
+        }
+        if (written.size() < WRITTEN_MAX) {
+            written.add(new Written(base, begunNanos));
+        }
+        appended.run();
+        host.flushIfDue();
+    }
+
+    /// What has just been written, for those who follow.
+    Optional<FreshBatches> fresh() {
+        return FreshBatches.of(log, leader.epoch(), latestBase, latest);
+    }
+
+    private static AppendResult.Unknown failedWrite(String message) {
+        return new AppendResult.Unknown(AppendResult.UnknownCause.STORAGE_FAILED, message);
+    }
+
+    private void await(AppendCommand command, Offset end, AppendResult.InLog written) {
+        switch (command.acks()) {
+            case NONE -> command.complete(written);
+            case LEADER -> awaitingLocal.add(new Pending(command, end, written));
+            case ALL -> awaitingHighWatermark.add(new Pending(command, end, written));
+        }
+    }
+
+    boolean hasWaiters() {
+        return !awaitingLocal.isEmpty() || !awaitingHighWatermark.isEmpty() || !transactions.isEmpty();
+    }
+
+    void expire(long nowNanos) {
+        awaitingLocal.expire(nowNanos);
+        awaitingHighWatermark.expire(nowNanos);
+        transactions.expire(nowNanos);
+    }
+
+    /// This broker's own log is as safe as promised up to there.
+    void safeHere(Offset end) {
+        awaitingLocal.completeUpTo(end, 1);
+    }
+
+    /// The high watermark has come there.
+    void committed(Offset end) {
+        awaitingHighWatermark.completeUpTo(end, leader.inSyncCount());
+        var nowNanos = services.clock().nanoTime();
+        for (var next = written.peek(); next != null && !next.end().isAfter(end); next = written.peek()) {
+            services.stats().watermarkPassed(nowNanos - next.nanos());
+            written.remove();
+        }
+    }
+
+    /// Whoever waits is told that nobody knows.
+    void end(AppendResult.UnknownCause cause, String message) {
+        awaitingLocal.drain(pending -> new AppendResult.Unknown(cause, message));
+        awaitingHighWatermark.drain(pending -> new AppendResult.Unknown(cause, message));
+        transactions.end(
+                switch (cause) {
+                    case SHUTTING_DOWN -> new AppendRefusal.ShuttingDown();
+                    case STORAGE_FAILED -> new AppendRefusal.StorageFailed(message);
+                    case LEADERSHIP_LOST, TIMED_OUT -> new AppendRefusal.NotLeader(Optional.empty(), leader.epoch());
+                });
+    }
+}

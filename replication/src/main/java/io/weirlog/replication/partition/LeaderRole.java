@@ -1,0 +1,311 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.append.LeaderTransactions;
+import io.weirlog.replication.core.DeletionDecision;
+import io.weirlog.replication.core.FollowerMessage;
+import io.weirlog.replication.core.IsrProposal;
+import io.weirlog.replication.core.LeaderEffect;
+import io.weirlog.replication.core.LeaderEvent;
+import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.core.LeaderPartition;
+import io.weirlog.replication.core.LogOutline;
+import io.weirlog.replication.core.RunningTime;
+import io.weirlog.replication.link.FollowerStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This broker leads the partition: feeds those who follow, and says how far the log counts. [LeaderAppends] deals with
+/// those who write.
+final class LeaderRole implements PartitionRole {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderRole.class);
+
+    private final RoleContext host;
+    private final HostServices services;
+    private final PublishedView published;
+    private final PartitionLog log;
+    private final LeaderPartition leader;
+    private final RunningTime time;
+    private final LeaderAppends appends;
+    private final ProofRequests proofRequests = new ProofRequests();
+    private final Map<BrokerId, FollowerStream> streams = new HashMap<>();
+    private PartitionAssignment assignment;
+    private Offset logStart;
+
+    /// @param openLog in which the epoch has been begun, durably (R4)
+    LeaderRole(
+            RoleContext host,
+            HostServices services,
+            PublishedView published,
+            PartitionAssignment assignment,
+            PartitionLog openLog) {
+        this.host = host;
+        this.services = services;
+        this.published = published;
+        this.assignment = assignment;
+        this.log = openLog;
+        this.logStart = openLog.logStartOffset();
+        var terms = new LeaderPartition.Terms(
+                services.self(),
+                assignment.logConfig().durability(),
+                services.lagMax().toMillis());
+        var nowMillis = services.nowMillis();
+        this.time = new RunningTime(nowMillis);
+        this.leader = new LeaderPartition(
+                terms, assignment.metadata(), LogOutline.of(openLog), published.highWatermark(), nowMillis);
+        var transactions =
+                new LeaderTransactions(services.clock(), task -> host.whileIn(this, task, () -> {}), this::append);
+        this.appends = new LeaderAppends(
+                host, services, openLog, leader, transactions, () -> step(new LeaderEvent.Appended()));
+    }
+
+    /// See [LeaderPartition#continueFrom].
+    void continueFrom(LeaderPartition former) {
+        leader.continueFrom(former);
+    }
+
+    /// The first thing that a new leader does.
+    void start() {
+        run(leader.start());
+    }
+
+    LeaderEpoch epoch() {
+        return leader.epoch();
+    }
+
+    @Override
+    public Offset highWatermark() {
+        return leader.highWatermark();
+    }
+
+    /// See [LeaderPartition#copiedEnd].
+    Offset copiedEnd() {
+        return leader.copiedEnd();
+    }
+
+    // Appends.
+
+    void append(List<AppendCommand> collected) {
+        appends.append(collected, assignment.metadata());
+    }
+
+    boolean hasWaiters() {
+        return appends.hasWaiters() || !proofRequests.isEmpty();
+    }
+
+    void expire(long nowNanos) {
+        appends.expire(nowNanos);
+        proofRequests.expire(nowNanos);
+    }
+
+    /// See `ReplicaManager.confirmLeader`.
+    void confirm(long deadlineNanos, CompletableFuture<Boolean> answer) {
+        if (proofRequests.add(deadlineNanos, answer)) {
+            step(new LeaderEvent.ProofWanted(proofRequests.newest()));
+        }
+    }
+
+    // News.
+
+    @Override
+    public void synced() {
+        step(new LeaderEvent.Synced());
+    }
+
+    @Override
+    public void tick(long nowMillis) {
+        step(new LeaderEvent.Tick(time.tick(nowMillis)));
+        published.lags(leader.lags());
+    }
+
+    @Override
+    public long restMillis() {
+        return leader.isAtRest() ? Long.MAX_VALUE : 0;
+    }
+
+    @Override
+    public void changed(PartitionAssignment changed) {
+        var before = assignment;
+        assignment = changed;
+        streams.forEach((follower, stream) -> {
+            if (before.isOnlyAdded(follower) != changed.isOnlyAdded(follower)) {
+                stream.throttle(changed.id(), changed.isOnlyAdded(follower));
+            }
+        });
+        services.stats().inSyncChanged(before.metadata(), changed.metadata());
+        step(new LeaderEvent.MetadataChanged(changed.metadata()));
+    }
+
+    void said(FollowerStream stream, FollowerMessage message) {
+        var follower = stream.follower();
+        switch (message) {
+            case FollowerMessage.Open open -> {
+                streams.put(follower, stream);
+                step(new LeaderEvent.FollowerOpened(follower, open));
+            }
+            case FollowerMessage.Ack ack when isCurrent(stream) -> step(new LeaderEvent.FollowerAcked(follower, ack));
+            case FollowerMessage.Close close
+            when isCurrent(stream) -> step(new LeaderEvent.FollowerClosed(follower, close));
+            case FollowerMessage.StillFollows answer
+            when isCurrent(stream) -> step(new LeaderEvent.FollowerStillFollows(follower, answer));
+            // This role began after the session.
+            case FollowerMessage.Ack ack -> stream.answer(assignment.id(), NotLeaderReplies.unknownSession(ack));
+            case FollowerMessage.StillFollows stale -> {}
+            case FollowerMessage.Close stale -> {}
+        }
+    }
+
+    void gone(FollowerStream stream) {
+        if (streams.remove(stream.follower(), stream)) {
+            step(new LeaderEvent.FollowerGone(stream.follower()));
+        }
+    }
+
+    private boolean isCurrent(FollowerStream stream) {
+        return stream.equals(streams.get(stream.follower()));
+    }
+
+    /// The log may begin later than before: followers are told.
+    void logStartMayHaveMoved() {
+        if (!log.logStartOffset().equals(logStart)) {
+            logStart = log.logStartOffset();
+            step(new LeaderEvent.LogStartMoved());
+        }
+    }
+
+    /// Deletes the records before an offset, or all below the high watermark. On return that is durable, and the
+    /// followers are about to hear of it.
+    DeletionResult deleteRecords(Optional<Offset> before) throws IOException {
+        // A copy begins where its original does, whatever is to become of it later.
+        if (log.config().compacted()
+                && !log.config().deleting()
+                && !log.config().importing()) {
+            return new DeletionResult.OnlyCompacted();
+        }
+        return switch (leader.judgeDeletion(before)) {
+            case DeletionDecision.Delete(var start) -> {
+                log.deleteRecordsBefore(start);
+                LOG.info("{}: records before {} were deleted as asked for", host.name(), start);
+                logStartMayHaveMoved();
+                yield new DeletionResult.Begins(start);
+            }
+            case DeletionDecision.AlreadyGone(var start) -> new DeletionResult.Begins(start);
+            case DeletionDecision.BeyondHighWatermark(var start, var end) -> new DeletionResult.OutOfRange(start, end);
+            case DeletionDecision.EndUnknown() -> new DeletionResult.EndUnknown();
+        };
+    }
+
+    // Effects.
+
+    private void step(LeaderEvent event) {
+        run(leader.step(event));
+    }
+
+    private void run(List<LeaderEffect> effects) {
+        for (var effect : effects) {
+            switch (effect) {
+                case LeaderEffect.SyncLog() -> host.requestSync();
+                case LeaderEffect.AcknowledgeLocal(var end) -> appends.safeHere(end);
+                case LeaderEffect.AnnounceHighWatermark(var end) -> {
+                    // Readers first: an acknowledged record is readable.
+                    published.announce(end);
+                    appends.committed(end);
+                    published.wakeReaders(end);
+                }
+                case LeaderEffect.Answer(var follower, var message) -> {
+                    count(message);
+                    stream(follower).ifPresent(stream -> stream.answer(assignment.id(), message));
+                }
+                case LeaderEffect.StartSending(var follower, var session, var from) ->
+                    stream(follower)
+                            .ifPresent(stream -> stream.startSending(
+                                    assignment.id(),
+                                    session,
+                                    from,
+                                    log.logEndOffset(),
+                                    assignment.isOnlyAdded(follower)));
+                case LeaderEffect.StopSending(var follower) ->
+                    stream(follower).ifPresent(stream -> stream.stopSending(assignment.id()));
+                case LeaderEffect.OfferMore(var end) -> offer(end);
+                case LeaderEffect.ProposeIsr(var proposal) -> propose(proposal);
+                case LeaderEffect.AskController(var number, var unchanged) ->
+                    host.ask(
+                            this,
+                            unchanged,
+                            outcome -> step(new LeaderEvent.ControllerAnswered(number, isLedHere(outcome))));
+                case LeaderEffect.LeadershipProved(var number) -> proofRequests.proved(number);
+            }
+        }
+    }
+
+    private void offer(Offset end) {
+        if (!streams.isEmpty()) {
+            var fresh = appends.fresh();
+            streams.values().forEach(stream -> stream.offer(assignment.id(), end, fresh));
+        }
+    }
+
+    private boolean isLedHere(IsrController.Outcome outcome) {
+        return outcome instanceof IsrController.Outcome.Altered(var epoch, var _) && epoch.equals(leader.epoch());
+    }
+
+    private void count(LeaderMessage message) {
+        if (message instanceof LeaderMessage.Refused refused) {
+            switch (refused.reason()) {
+                case PROTOCOL_VIOLATION -> services.stats().refuse(BadInput.ACKNOWLEDGEMENT);
+                case STALE_BROKER_EPOCH, NOT_A_REPLICA -> services.stats().refuse(BadInput.OPENING);
+                // These happen to everybody while metadata travel.
+                case NOT_LEADER, STALE_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OUT_OF_RANGE -> {}
+            }
+        }
+    }
+
+    private Optional<FollowerStream> stream(BrokerId follower) {
+        return Optional.ofNullable(streams.get(follower));
+    }
+
+    private void propose(IsrProposal proposal) {
+        host.propose(proposal, outcome -> answer(proposal, outcome));
+    }
+
+    private static LeaderEvent.ProposalAnswered answer(IsrProposal proposal, IsrController.Outcome outcome) {
+        return switch (outcome) {
+            case IsrController.Outcome.Altered(var epoch, var partitionEpoch)
+            when epoch.equals(proposal.leaderEpoch()) -> new LeaderEvent.IsrAltered(proposal.number(), partitionEpoch);
+            // It was granted and somebody else leads by now: the metadata are about to say so.
+            case IsrController.Outcome.Altered elsewhere -> new LeaderEvent.IsrRefused(proposal.number(), true);
+            case IsrController.Outcome.Refused(var overtaken) ->
+                new LeaderEvent.IsrRefused(proposal.number(), overtaken);
+            case IsrController.Outcome.Unknown() -> new LeaderEvent.IsrUnknown(proposal.number());
+        };
+    }
+
+    /// See [RoleContext#propose].
+    void answered(LeaderEvent.ProposalAnswered answer) {
+        step(answer);
+    }
+
+    /// The machine that decides goes on in the next role of the same epoch.
+    @Override
+    public void leaveTo(FormerRoles former) {
+        former.led(leader);
+    }
+
+    @Override
+    public void end(AppendResult.UnknownCause cause, String message) {
+        run(leader.end());
+        appends.end(cause, message);
+        proofRequests.drain();
+    }
+}

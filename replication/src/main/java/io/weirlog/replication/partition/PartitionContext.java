@@ -1,0 +1,45 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.PartitionLog;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// What those who keep a partition's log, role and service may ask of the partition that they belong to. For the owner
+/// thread, but for [#name], [#assignment] and [#later].
+interface PartitionContext {
+    /// The partition's, for people.
+    String name();
+
+    /// The newest.
+    PartitionAssignment assignment();
+
+    /// Hands a task to the owner; false if that has ended.
+    boolean later(Runnable task);
+
+    /// Stops serving: whoever waits is told that the outcome is unknown.
+    void stop(String message);
+
+    /// A write or sync of the log has failed.
+    void storageFailed(IOException failure);
+
+    /// The disk has too little room for the role: the partition is out of service until there is some.
+    void outOfRoom(String message);
+
+    /// The log was synced.
+    void synced();
+
+    /// The role may be what the newest assignment says.
+    void signalIfSettled();
+
+    /// Runs what waits for the log's disk, off the owner's thread.
+    ///
+    /// @throws java.util.concurrent.RejectedExecutionException if all is being closed
+    void runOnDisk(Path directory, Runnable task);
+
+    /// Closes a damaged log that nobody here uses any more, and has it repaired.
+    void closeForRepair(PartitionLog log, OffsetRange suspect);
+
+    /// Opens the log anew after its disk was full. Nobody here uses it any more.
+    void reopen(PartitionLog log);
+}

@@ -1,0 +1,440 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.core.FollowerMessage;
+import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.link.FollowerStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One partition on this broker: takes what comes for it to those who deal with it.
+///
+/// [ReplicaLog] has its log, [RoleManager] its role and [AppendTurn] its appends; [DiskFailureHandler] deals with its
+/// disk, [LogMaintenance] with what goes from its log, and [PublishedView] shows it to others. What these need of each
+/// other they ask here ([PartitionContext]).
+///
+/// For any thread: [#assignment], [#view], [#isInSync], [#status], [#settled], [#watch], [#watchStable], [#offer],
+/// [#later] and [#confirmLeader]. For the one thread that hands assignments over: [#hand]. Everything else is for the
+/// owner thread.
+public final class PartitionHost implements Shard.Member, PartitionContext {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
+    /// Rare enough to cost nothing. Whatever a partition may have missed, it sees then.
+    private static final long REST_MILLIS_MAX = 30_000;
+
+    private static final long NONE = Long.MIN_VALUE;
+
+    private final Shard shard;
+    private final HostServices services;
+    private final Disk disk;
+    private final PublishedView published;
+    private final ReplicaLog log;
+    private final RoleManager roles;
+    private final DiskFailureHandler outages;
+    private final LogMaintenance upkeep;
+    private final RepairManager repairs;
+    private final AppendTurn turn;
+    private final RoleWaiters settlement = new RoleWaiters();
+
+    private volatile PartitionAssignment assignment;
+
+    /// The newest assignment, which the owner may not have taken yet.
+    private volatile PartitionAssignment handed;
+
+    private boolean logIsKept;
+    /// Ticks before then are left out, unless it is woken.
+    private long restsUntilMillis = NONE;
+    /// The time of the last tick that was left out, which the role has not been told yet.
+    private long missedTickMillis = NONE;
+
+    /// What partitions leave to threads that wait for their disks.
+    public interface Disk {
+        /// See [PartitionContext#runOnDisk].
+        void runFor(PartitionHost host, Path directory, Runnable task);
+
+        /// See [PartitionContext#closeForRepair].
+        void closeForRepair(PartitionHost host, PartitionLog log, OffsetRange suspect);
+
+        /// See [PartitionContext#reopen].
+        void reopen(PartitionHost host, PartitionLog log);
+    }
+
+    /// @param lastSession that no attempt of this replica to follow has the number of
+    public PartitionHost(
+            PartitionAssignment assignment, Shard shard, HostServices services, Disk disk, StreamSession lastSession) {
+        this.assignment = assignment;
+        this.handed = assignment;
+        this.shard = shard;
+        this.services = services;
+        this.disk = disk;
+        this.published = new PublishedView(assignment.displayName());
+        this.log = new ReplicaLog(this, services.syncer());
+        this.roles = new RoleManager(this, services, log, published, lastSession);
+        this.outages = new DiskFailureHandler(this, services, log, roles, published);
+        this.turn = new AppendTurn(this, roles, published);
+        this.upkeep = new LogMaintenance(this, services.clock(), log, roles, published, outages);
+        this.repairs = new RepairManager(this, services, published, outages, upkeep::run);
+    }
+
+    @Override
+    public String name() {
+        return assignment.displayName();
+    }
+
+    @Override
+    public PartitionAssignment assignment() {
+        return assignment;
+    }
+
+    public Shard shard() {
+        return shard;
+    }
+
+    public DiskFailureHandler outages() {
+        return outages;
+    }
+
+    public RepairManager repairs() {
+        return repairs;
+    }
+
+    public LogMaintenance upkeep() {
+        return upkeep;
+    }
+
+    // Any thread.
+
+    public PartitionView view() {
+        return published.current();
+    }
+
+    /// The last one known, also while the view shows none.
+    public Offset highWatermark() {
+        return published.highWatermark();
+    }
+
+    public boolean isInSync() {
+        return assignment.metadata().inSync().contains(services.self());
+    }
+
+    public PartitionStatus status() {
+        return PartitionStatus.of(assignment, published.current(), published.lags());
+    }
+
+    /// See `ReplicaManager.watch`.
+    ///
+    /// @return calls it off
+    public Runnable watch(Offset at, Runnable wake) {
+        return published.watch(at, wake, this::isInSync);
+    }
+
+    /// See `ReplicaManager.watchStable`.
+    ///
+    /// @return calls it off
+    public Runnable watchStable(Offset at, Runnable wake) {
+        return published.watchStable(at, wake, this::isInSync);
+    }
+
+    /// Completes once the role is that of the latest assignment handed over, whatever came of it.
+    public CompletableFuture<Void> settled() {
+        return settlement.settled();
+    }
+
+    /// Hands the next assignment to the owner, unless that has ended: then nothing comes of it.
+    public void hand(PartitionAssignment next) {
+        handed = next;
+        var signal = settlement.next();
+        var taken = later(() -> {
+            settlement.taken(signal);
+            assign(next);
+            signalIfSettled();
+        });
+        if (!taken) {
+            signal.complete(null);
+        }
+    }
+
+    /// The refusal of appends if the newest metadata name another leader, however far the owner is behind.
+    public Optional<AppendRefusal> ledElsewhere() {
+        var newest = handed;
+        return newest.isLedBy(services.self())
+                ? Optional.empty()
+                : Optional.of(new AppendRefusal.NotLeader(newest.leader(), newest.leaderEpoch()));
+    }
+
+    /// Hands an append to the owner, or refuses it at once.
+    public void offer(AppendCommand command) {
+        if (!shard.offer(this, command)) {
+            command.refuse(new AppendRefusal.Overloaded("appends waiting for a shard"));
+        }
+    }
+
+    @Override
+    public boolean later(Runnable task) {
+        try {
+            shard.executeFor(this, task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{}: its shard has closed", name());
+            return false;
+        }
+    }
+
+    /// See `ReplicaManager.confirmLeader`.
+    public CompletableFuture<Boolean> confirmLeader(LeaderEpoch epoch, long deadlineNanos) {
+        var answer = new CompletableFuture<Boolean>();
+        var taken = later(() -> roles.leader()
+                .filter(leader -> leader.epoch().equals(epoch))
+                .ifPresentOrElse(leader -> leader.confirm(deadlineNanos, answer), () -> answer.complete(false)));
+        if (!taken) {
+            answer.complete(false);
+        }
+        return answer;
+    }
+
+    // From the beginning to the end.
+
+    /// Takes over a log that is open and recovered. False if the partition has been released meanwhile: then the log
+    /// stays the caller's.
+    ///
+    /// @param knownHighWatermark from the checkpoint, within the log: nothing below it is disputed
+    public boolean open(PartitionLog openLog, Offset knownHighWatermark) {
+        if (published.isClosed()) {
+            return false;
+        }
+        log.open(openLog);
+        repairs.watch(openLog.repair());
+        // Of a log that is only opened anew it knows better itself.
+        var highWatermark = published.highWatermark();
+        published.know(
+                within(openLog, highWatermark.isBefore(knownHighWatermark) ? knownHighWatermark : highWatermark));
+        // It may have changed while the log was being opened.
+        openLog.reconfigure(assignment.logConfig());
+        outages.opened(openLog);
+        signalIfSettled();
+        return true;
+    }
+
+    private static Offset within(PartitionLog openLog, Offset offset) {
+        var end = openLog.logEndOffset();
+        return offset.isAfter(end) ? end : offset;
+    }
+
+    /// The metadata say something new of this partition; what is older than what is known is left out.
+    private void assign(PartitionAssignment changed) {
+        var known = assignment;
+        if (changed.metadata().partitionEpoch() < known.metadata().partitionEpoch()) {
+            return;
+        }
+        var wasInSync = isInSync();
+        assignment = changed;
+        if (wasInSync && !isInSync()) {
+            published.wakeAll(); // Whoever reads here has to go to the leader.
+        }
+        log.reconfigure(changed.logConfig());
+        if (published.isFailed() && !changed.leaderEpoch().equals(known.leaderEpoch())) {
+            outages.stopFollowing();
+        }
+        outages.leaveIfFailed();
+        if (!roles.isLogBusy() && !published.isFailed() && !published.isClosed()) {
+            log.current().ifPresent(openLog -> roles.changed(known, changed, openLog));
+        }
+    }
+
+    @Override
+    public void signalIfSettled() {
+        if ((!roles.isLogBusy() || published.isFailed() || published.isClosed())
+                && !outages.isLeaving()
+                && (log.isOpen() || !(published.current() instanceof PartitionView.Opening))) {
+            settlement.signal();
+        }
+    }
+
+    /// One that was let go stays closed.
+    @Override
+    public void stop(String message) {
+        if (published.isClosed()) {
+            return;
+        }
+        restsUntilMillis = NONE;
+        roles.end(AppendResult.UnknownCause.STORAGE_FAILED, message);
+        published.publish(new PartitionView.Failed(message));
+        turn.refuse();
+        signalIfSettled();
+        outages.leaveIfFailed();
+    }
+
+    /// Whether a log that is opened after the release is to be put aside, and not to be deleted.
+    public boolean logIsKept() {
+        return logIsKept;
+    }
+
+    public void keepLog() {
+        logIsKept = true;
+    }
+
+    /// Ends the partition's service and gives its log away, to be closed or deleted off the owner thread.
+    public Optional<PartitionLog> release() {
+        endTurn();
+        roles.end(AppendResult.UnknownCause.SHUTTING_DOWN, "the partition was closed before the acknowledgement");
+        published.publish(new PartitionView.Closed());
+        turn.signalIfQuiet();
+        signalIfSettled();
+        repairs.release();
+        return log.letGo();
+    }
+
+    // Appends.
+
+    @Override
+    public void collect(AppendCommand command) {
+        turn.collect(command);
+    }
+
+    @Override
+    public boolean hasWaiters() {
+        return turn.hasWaiters();
+    }
+
+    @Override
+    public void expire(long nowNanos) {
+        turn.expire(nowNanos);
+    }
+
+    @Override
+    public void endTurn() {
+        turn.end();
+    }
+
+    /// Completes `signal` as soon as nothing waits for an acknowledgement.
+    public void whenQuiet(CompletableFuture<Void> signal) {
+        turn.whenQuiet(signal);
+    }
+
+    // News for the role.
+
+    public void said(FollowerStream stream, FollowerMessage message) {
+        var leader = roles.leader();
+        if (leader.isPresent()) {
+            leader.get().said(stream, message);
+            turn.signalIfQuiet();
+        } else if (message instanceof FollowerMessage.Open open) {
+            stream.answer(assignment.id(), NotLeaderReplies.notLeading(open, assignment.leaderEpoch()));
+        } else if (message instanceof FollowerMessage.Ack ack) {
+            stream.answer(assignment.id(), NotLeaderReplies.unknownSession(ack));
+        }
+    }
+
+    public void gone(FollowerStream stream) {
+        roles.leader().ifPresent(leader -> leader.gone(stream));
+    }
+
+    /// A partition with which nothing happens rests: its ticks are left out. Each would fetch dozens of objects from
+    /// memory, and a broker has thousands of such partitions.
+    ///
+    /// @param shardMillis when the owner began to tick its partitions
+    public void tick(long shardMillis) {
+        if (shardMillis < restsUntilMillis) {
+            missedTickMillis = shardMillis;
+            return;
+        }
+        restsUntilMillis = NONE;
+        missedTickMillis = NONE;
+        Shard.guarded(this, this::tickAndRest);
+    }
+
+    private void tickAndRest() {
+        outages.tick();
+        repairs.tick();
+        makeUpFor();
+        roles.flushIfDue();
+        // Not of the tick's beginning: the role may have begun since.
+        var nowMillis = services.nowMillis();
+        tickRole(nowMillis);
+        restsUntilMillis = nowMillis + Math.min(restMillis(), REST_MILLIS_MAX);
+    }
+
+    private void tickRole(long nowMillis) {
+        if (assignment.metadata().replicas().size() > 1) {
+            roles.current().ifPresent(role -> role.tick(nowMillis));
+        }
+    }
+
+    private long restMillis() {
+        var role = roles.current();
+        return role.isEmpty() || roles.isLogBusy() || published.isFailed() || log.needsTicks() || repairs.needsTicks()
+                ? 0
+                : role.get().restMillis();
+    }
+
+    /// The role knows the time from ticks alone: without the last one, a leader would take the rest for lag.
+    @Override
+    public void wake() {
+        restsUntilMillis = NONE;
+        var missedMillis = missedTickMillis;
+        if (missedMillis != NONE) {
+            missedTickMillis = NONE;
+            Shard.guarded(this, () -> tickRole(missedMillis));
+        }
+    }
+
+    /// Tries again what no file could be opened for.
+    private void makeUpFor() {
+        var openLog = log.current();
+        if (openLog.isEmpty() || roles.isLogBusy() || published.isFailed()) {
+            return;
+        }
+        roles.takeIfMissing(openLog.get());
+        log.syncIfMissing();
+    }
+
+    @Override
+    public void synced() {
+        roles.current().ifPresent(role -> {
+            role.synced();
+            turn.signalIfQuiet();
+        });
+    }
+
+    // The disk.
+
+    @Override
+    public void storageFailed(IOException failure) {
+        outages.storageFailed(failure);
+    }
+
+    @Override
+    public void outOfRoom(String message) {
+        outages.outOfRoom(message);
+    }
+
+    @Override
+    public void pageUnreadable(InternalError failure) {
+        outages.pageUnreadable(failure);
+    }
+
+    @Override
+    public void runOnDisk(Path directory, Runnable task) {
+        disk.runFor(this, directory, task);
+    }
+
+    @Override
+    public void closeForRepair(PartitionLog damaged, OffsetRange suspect) {
+        disk.closeForRepair(this, damaged, suspect);
+    }
+
+    @Override
+    public void reopen(PartitionLog full) {
+        disk.reopen(this, full);
+    }
+}

@@ -1,0 +1,60 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import java.util.Optional;
+
+/// What a partition shows to readers: replaced as a whole by its owner, so that epoch and watermark belong together
+/// (R6).
+public sealed interface PartitionView {
+    /// Its log is being opened or recovered, or its role is about to change.
+    record Opening() implements PartitionView {}
+
+    /// This broker leads it.
+    ///
+    /// @param epochStart where the leader epoch began: what earlier leaders had acknowledged lies before it
+    record Leading(LeaderEpoch epoch, Offset epochStart, Offset highWatermark, PartitionLog log)
+            implements PartitionView {
+        Leading withHighWatermark(Offset newHighWatermark) {
+            return new Leading(epoch, epochStart, newHighWatermark, log);
+        }
+
+        /// Whether the high watermark is known to be no earlier than an earlier leader's (KIP-207): before that, it
+        /// must not be told as the log's end.
+        public boolean knowsItsEnd() {
+            return !highWatermark.isBefore(epochStart);
+        }
+
+        /// No reader of an earlier leader is beyond this, and nothing that one has acknowledged: the high
+        /// watermark, or where it is about to come. The records between the two cannot be read yet.
+        public Offset comingEnd() {
+            return knowsItsEnd() ? highWatermark : epochStart;
+        }
+    }
+
+    /// Another broker leads it, or none, and this one has a copy.
+    ///
+    /// @param highWatermark as far as this broker knows: it follows the leader's
+    record Following(Optional<BrokerId> leader, LeaderEpoch epoch, Offset highWatermark, PartitionLog log)
+            implements PartitionView {
+        Following withHighWatermark(Offset newHighWatermark) {
+            return new Following(leader, epoch, newHighWatermark, log);
+        }
+    }
+
+    /// It serves nothing until an operator or a restart mends it, or its full disk has room again.
+    record Failed(String message) implements PartitionView {
+        /// How the message of one ends that goes on by itself.
+        static final String UNTIL_ROOM = "once there is room";
+
+        /// Whether only its disk is full.
+        public boolean awaitsRoom() {
+            return message.endsWith(UNTIL_ROOM);
+        }
+    }
+
+    /// It was closed or deleted.
+    record Closed() implements PartitionView {}
+}

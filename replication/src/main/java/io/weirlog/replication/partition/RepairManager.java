@@ -1,0 +1,293 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.DamagedLog;
+import io.weirlog.log.LogClosedException;
+import io.weirlog.log.LogRepair;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
+import io.weirlog.replication.core.RepairPace;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Receives the reports of damage in one replica's log, and repairs it in [rounds][RepairRound] (L3).
+///
+/// ```
+/// log      after a round                                      next
+/// open     no damage is left                                  nothing
+///          damage is left                                     another round after a pause; it serves the rest
+///          a complete replica contradicts a lost offset,      closed
+///          or rewriting keeps meeting other damage
+/// closed   no damage is left                                  opened again, once it has left or is the last complete
+///          none was found, twice within a minute              replaced by an empty log, once it has left
+///          the leader does not reach the damaged offset       cut there, once it has left
+///          the leader has deleted that offset, or declines    replaced by an empty log, once it has left
+///          other damage is left                               another round after a pause
+/// ```
+///
+/// [#reported], [#damage], [#read] and [#skip] are for any thread, the rest is for the owner's.
+public final class RepairManager {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairManager.class);
+
+    private static final int ANSWER_BYTES = 1 << 20;
+    private static final int SUSPECTS_MAX = 64;
+    private static final long FRUITLESS_MILLIS = 60_000;
+
+    private final PartitionContext host;
+    private final HostServices services;
+    private final PublishedView published;
+    private final DiskFailureHandler outages;
+    private final RepairRound.Owner owner;
+    private final RepairPace pace = new RepairPace();
+    /// Guarded by itself, because any thread reports.
+    private final List<OffsetRange> suspects = new ArrayList<>();
+
+    private volatile @Nullable LogRepair log;
+    private volatile ReplicaDamage lastRound = ReplicaDamage.NONE;
+    private @Nullable Closed closed;
+    private boolean closedIsRepaired;
+    private List<OffsetRange> consent = List.of();
+    private boolean isRunning;
+    private boolean isWanted;
+    private long fruitlessMillis = Long.MIN_VALUE / 2;
+
+    /// A log that damage keeps from being opened or written.
+    ///
+    /// @param reopen has the log opened as it is
+    /// @param replace has it put aside, and an empty one opened
+    public record Closed(DamagedLog log, Runnable reopen, Runnable replace) {}
+
+    RepairManager(
+            PartitionContext host,
+            HostServices services,
+            PublishedView published,
+            DiskFailureHandler outages,
+            RepairRound.Owner owner) {
+        this.host = host;
+        this.services = services;
+        this.published = published;
+        this.outages = outages;
+        this.owner = owner;
+    }
+
+    /// See `ReplicaManager.damaged`.
+    public void reported(OffsetRange range) {
+        var current = log;
+        if (current != null
+                && current.damaged().stream().noneMatch(mark -> mark.encloses(range))
+                && current.segmentsOf(range).filter(this::suspect).isPresent()) {
+            host.later(this::want);
+        }
+    }
+
+    /// Returns whether the range is new.
+    private boolean suspect(OffsetRange range) {
+        synchronized (suspects) {
+            if (suspects.stream().anyMatch(known -> known.from().equals(range.from()) || known.encloses(range))) {
+                suspects.replaceAll(known -> known.from().equals(range.from()) ? known.span(range) : known);
+                return false;
+            }
+            suspects.add(suspects.size() == SUSPECTS_MAX ? suspects.removeLast().span(range) : range);
+            return true;
+        }
+    }
+
+    public ReplicaDamage damage() {
+        var marks = marks();
+        var last = lastRound;
+        return marks.isEmpty() ? ReplicaDamage.NONE : new ReplicaDamage(marks, last.lost(), last.unanswered());
+    }
+
+    private List<OffsetRange> marks() {
+        var current = log;
+        return current == null ? List.of() : current.damaged();
+    }
+
+    /// See `ReplicaManager.readForRepair`.
+    public RepairAnswer read(RepairRequest request) {
+        var current = log;
+        try {
+            return current == null ? new RepairAnswer.Unavailable() : current.read(request, ANSWER_BYTES);
+        } catch (IOException | LogClosedException e) {
+            LOG.debug("{} cannot be read for a repair", host.name(), e);
+            return new RepairAnswer.Unavailable();
+        }
+    }
+
+    /// See `ReplicaManager.skipLost`.
+    public List<OffsetRange> skip(OffsetRange within) {
+        var given = damage().lost().stream().filter(within::encloses).toList();
+        if (!given.isEmpty()) {
+            host.later(() -> {
+                consent = Stream.concat(consent.stream(), given.stream())
+                        .distinct()
+                        .toList();
+                pace.hurry();
+                want();
+            });
+        }
+        return given;
+    }
+
+    /// Takes the reports of a log that has been opened.
+    void watch(LogRepair opened) {
+        log = opened;
+        lastRound = ReplicaDamage.NONE;
+        consent = List.of();
+        opened.onReport(this::reported);
+        synchronized (suspects) {
+            isWanted = !suspects.isEmpty();
+        }
+    }
+
+    /// Keeps the partition out of service until a closed log is repaired or replaced.
+    public void repair(Closed damaged, OffsetRange suspect) {
+        if (published.isClosed()) {
+            damaged.log().close();
+            return;
+        }
+        closed = damaged;
+        closedIsRepaired = false;
+        outages.stopUntilRepaired();
+        suspect(suspect);
+        watch(damaged.log().repair());
+        tick();
+    }
+
+    /// The partition is let go.
+    void release() {
+        if (closed != null) {
+            closed.log().close();
+        }
+        closed = null;
+        log = null;
+    }
+
+    boolean needsTicks() {
+        return isWanted;
+    }
+
+    private void want() {
+        isWanted = true;
+        tick();
+    }
+
+    void tick() {
+        var current = log;
+        if (!isWanted || isRunning || current == null || !pace.mayBegin(services.nowMillis())) {
+            return;
+        }
+        isRunning = true;
+        if (services.repairs().enter(current.directory(), () -> host.later(() -> begin(current)))) {
+            begin(current);
+        }
+    }
+
+    private void begin(LogRepair current) {
+        if (!current.equals(log)) {
+            // The log was closed or reopened while the round waited.
+            isRunning = false;
+            services.repairs().leave(current.directory());
+            return;
+        }
+        isWanted = false;
+        if (pace.verifiesMarks(services.nowMillis())) {
+            current.damaged().forEach(mark -> current.segmentsOf(mark).ifPresent(this::suspect));
+        }
+        List<OffsetRange> taken;
+        synchronized (suspects) {
+            taken = List.copyOf(suspects);
+            suspects.clear();
+        }
+        var terms = new RepairRound.Terms(
+                pace.attempt(),
+                taken,
+                consent,
+                published.highWatermark(),
+                outages.hasLeft(),
+                owner,
+                result -> ended(current, result));
+        new RepairRound(host, services, current, terms).start();
+    }
+
+    private void ended(LogRepair repaired, RepairRound.Result result) {
+        isRunning = false;
+        services.repairs().leave(repaired.directory());
+        result.unverified().forEach(this::suspect);
+        var marks = marks();
+        var isSound = marks.isEmpty() && result.unverified().isEmpty();
+        isWanted |= !isSound;
+        pace.ended(
+                new RepairPace.Round(isSound, result.repaired() > 0, result.verifiedBytes(), result.fetchedBytes()),
+                services.nowMillis());
+        if (!repaired.equals(log)) {
+            return;
+        }
+        note(new ReplicaDamage(marks, result.lost(), result.unanswered()));
+        if (closed != null) {
+            closedIsRepaired |= result.repaired() > 0;
+            isWanted = true;
+            afterClosedRound(closed, isSound, result.leaderRefusal());
+        } else {
+            result.blocked().ifPresent(outages::closeIfIdle);
+        }
+    }
+
+    private void note(ReplicaDamage found) {
+        if (found.isEmpty()) {
+            consent = List.of();
+        } else if (!found.equals(lastRound)) {
+            LOG.error(
+                    "{} is damaged at the offsets {} (L3). No replica supplies {}; brokers that gave no answer: {}",
+                    host.name(),
+                    found.offsets(),
+                    found.lost(),
+                    found.unanswered());
+        }
+        lastRound = found.isEmpty() ? ReplicaDamage.NONE : found;
+    }
+
+    private void afterClosedRound(Closed damaged, boolean isSound, Optional<RepairRound.Refusal> refusal) {
+        var hasLeft = outages.hasLeft();
+        if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > FRUITLESS_MILLIS)) {
+            // The opening may cut an unsynced end.
+            if (hasLeft || !host.assignment().hasCompleteBesides(services.self())) {
+                fruitlessMillis = closedIsRepaired ? fruitlessMillis : services.nowMillis();
+                resume(damaged, damaged.reopen());
+            }
+        } else if (hasLeft && isSound) {
+            resume(damaged, damaged.replace());
+        } else if (hasLeft && refusal.isPresent()) {
+            switch (refusal.get().answer()) {
+                case RepairAnswer.Absent() -> cut(damaged, refusal.get().at());
+                case RepairAnswer.Deleted _, RepairAnswer.Declined() -> resume(damaged, damaged.replace());
+                case RepairAnswer.Batches _, RepairAnswer.Damaged _, RepairAnswer.Unavailable() -> {}
+            }
+        }
+    }
+
+    private void cut(Closed damaged, Offset end) {
+        LOG.warn("{} gives up its log from offset {} on, which its leader does not have", host.name(), end);
+        try {
+            damaged.log().closeAndGiveUp(end);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be cut: {}", host.name(), e.getMessage());
+        }
+        resume(damaged, damaged.reopen());
+    }
+
+    private void resume(Closed damaged, Runnable open) {
+        damaged.log().close();
+        closed = null;
+        log = null;
+        isWanted = false;
+        outages.resume(open);
+    }
+}

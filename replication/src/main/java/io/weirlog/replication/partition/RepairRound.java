@@ -1,0 +1,318 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.log.DamagedLogException;
+import io.weirlog.log.LogClosedException;
+import io.weirlog.log.LogRepair;
+import io.weirlog.log.LogVerification;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.OwnerThread;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.SegmentRepair;
+import io.weirlog.replication.core.RepairSources;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// One attempt to repair a log: it verifies the suspect segments, and replaces each damaged one whose lost batches
+/// the other replicas supply (L3).
+///
+/// Its steps run one after the other. Those that change the log run on the owner's thread, all others on a disk thread.
+final class RepairRound {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairRound.class);
+
+    private static final int STEP_BYTES = 8 << 20;
+    private static final int REWRITES_MAX = 3;
+    private static final int LOST_RANGES_MAX = 64;
+
+    private final PartitionContext host;
+    private final HostServices services;
+    private final LogRepair log;
+    private final Terms terms;
+    private final PartitionAssignment assignment;
+    private final ArrayDeque<OffsetRange> suspects;
+    private final RepairSources sources;
+    private final List<OffsetRange> lost = new ArrayList<>();
+
+    private @Nullable LogVerification verification;
+    private @Nullable SegmentRepair segment;
+    /// The segments before this offset have had their turn.
+    private Offset position = Offset.ZERO;
+
+    private final List<OffsetRange> skipped = new ArrayList<>();
+    private boolean lacksBatches;
+    private boolean isContradicted;
+    private Optional<OffsetRange> blocked = Optional.empty();
+    private int repaired;
+    private long verifiedBytes;
+    private long fetchedBytes;
+    private Optional<Refusal> leaderRefusal = Optional.empty();
+    private @Nullable RepairAnswer leaderAnswer;
+
+    /// @param attempt the number of rounds that have left damage, since the log was last sound
+    /// @param consent the offsets that an operator has given up
+    /// @param mayLoseTail whether nobody counts on the unsynced end of this replica
+    /// @param owner runs a step that changes the log, on the owner's thread
+    /// @param ended is called on the owner's thread
+    record Terms(
+            int attempt,
+            List<OffsetRange> suspects,
+            List<OffsetRange> consent,
+            Offset highWatermark,
+            boolean mayLoseTail,
+            Owner owner,
+            Consumer<Result> ended) {}
+
+    interface Owner {
+        void run(OwnerThread.Step step) throws IOException;
+    }
+
+    /// What the leader answered for an offset that no replica supplied.
+    record Refusal(Offset at, RepairAnswer answer) {}
+
+    /// @param repaired the number of segments
+    /// @param blocked offsets that cannot be repaired while the log is open
+    /// @param unverified suspects that a failure has left over
+    record Result(
+            int repaired,
+            long verifiedBytes,
+            long fetchedBytes,
+            List<OffsetRange> lost,
+            List<BrokerId> unanswered,
+            Optional<Refusal> leaderRefusal,
+            Optional<OffsetRange> blocked,
+            List<OffsetRange> unverified) {}
+
+    RepairRound(PartitionContext host, HostServices services, LogRepair log, Terms terms) {
+        this.host = host;
+        this.services = services;
+        this.log = log;
+        this.terms = terms;
+        this.assignment = host.assignment();
+        this.suspects = new ArrayDeque<>(terms.suspects());
+        // The leader comes last: it has the most other work.
+        var others = assignment.metadata().replicas().stream()
+                .filter(replica -> !replica.equals(services.self()))
+                .sorted(Comparator.comparing(assignment::isLedBy))
+                .toList();
+        this.sources = new RepairSources(others, terms.attempt());
+    }
+
+    void start() {
+        onDisk(this::verify);
+    }
+
+    private void verify() throws IOException {
+        if (suspects.isEmpty()) {
+            onOwner(this::beginSegment);
+            return;
+        }
+        var current = verification != null ? verification : log.verify(suspects.getFirst());
+        verification = current;
+        verifiedBytes += current.step(STEP_BYTES);
+        if (current.isDone()) {
+            suspects.removeFirst();
+            verification = null;
+        }
+        onDisk(this::verify);
+    }
+
+    private void beginSegment() throws IOException {
+        var mark = log.damaged().stream()
+                .filter(range -> !range.from().isBefore(position))
+                .findFirst();
+        if (mark.isEmpty()) {
+            end();
+            return;
+        }
+        terms.owner().run(() -> log.prepare(mark.get()));
+        position = log.segmentsOf(mark.get()).orElse(mark.get()).to();
+        skipped.clear();
+        lacksBatches = false;
+        segment = log.begin(mark.get(), terms.highWatermark()).orElse(null);
+        onDisk(segment == null ? this::endSegment : this::fetch);
+    }
+
+    private SegmentRepair segment() {
+        return Objects.requireNonNull(segment, "a segment under repair");
+    }
+
+    private void fetch() {
+        var wanted = segment().wanted();
+        var source = sources.next();
+        if (wanted.isEmpty()) {
+            onDisk(lacksBatches ? this::endSegment : this::beginRewrite);
+        } else if (source.isEmpty()) {
+            giveUp(sources.giveUp(wanted.get().range()));
+            onDisk(this::fetch);
+        } else {
+            var _ = services.transport()
+                    .fetch(source.get(), assignment.id(), wanted.get())
+                    .thenAccept(answer -> onDisk(() -> take(source.get(), answer)));
+        }
+    }
+
+    private void take(BrokerId source, RepairAnswer received) throws IOException {
+        var answer = received;
+        var contradicts = received instanceof RepairAnswer.Absent;
+        if (received instanceof RepairAnswer.Batches batches) {
+            requireRoom(batches.bytes().remaining());
+            services.stats().fetchedForRepair(batches.bytes().remaining());
+            fetchedBytes += batches.bytes().remaining();
+            if (!segment().accept(batches)) {
+                answer = new RepairAnswer.Declined();
+                // A supplier's compaction contradicts nothing. The next round begins with another supplier.
+                contradicts = segment().suits(batches) || terms.attempt() >= REWRITES_MAX;
+            }
+        }
+        isContradicted |= contradicts && assignment.isComplete(source);
+        if (assignment.isLedBy(source)) {
+            leaderAnswer = answer;
+        }
+        sources.answered(source, answer);
+        fetch();
+    }
+
+    /// The walk goes on behind lost offsets even without consent, so that all of them can be named.
+    private void giveUp(OffsetRange range) {
+        segment().skip(range.to());
+        if (terms.consent().stream().anyMatch(given -> given.encloses(range))) {
+            skipped.add(range);
+        } else {
+            lacksBatches = true;
+        }
+        if (isContradicted && blocked.isEmpty()) {
+            // Either the batch is not committed, and no follower gets past it, or this log's epochs are wrong.
+            blocked = Optional.of(range);
+        }
+        if (leaderRefusal.isEmpty()) {
+            leaderRefusal = Optional.ofNullable(leaderAnswer).map(answer -> new Refusal(range.from(), answer));
+        }
+        var joins = lost.size() == LOST_RANGES_MAX
+                || (!lost.isEmpty() && !lost.getLast().to().isBefore(range.from()));
+        lost.add(joins ? lost.removeLast().span(range) : range);
+    }
+
+    /// A copy that cannot fit would take all followers of the disk out of sync, in every round.
+    private void beginRewrite() throws IOException {
+        requireRoom(segment().rewrittenBytes());
+        rewrite();
+    }
+
+    private void rewrite() throws IOException {
+        requireRoom(0);
+        try {
+            segment().rewrite(STEP_BYTES);
+        } catch (DamagedLogException e) {
+            // The segment's transaction index may be damaged too. Only an opening rebuilds it after the repair.
+            if (terms.attempt() >= REWRITES_MAX) {
+                blocked = log.damaged().stream()
+                        .filter(mark -> !mark.to().isAfter(position))
+                        .reduce(OffsetRange::span);
+            }
+            throw e;
+        }
+        if (!segment().isReady()) {
+            onDisk(this::rewrite);
+        } else if (segment().keepsTail() || terms.mayLoseTail() || !skipped.isEmpty()) {
+            onOwner(this::install);
+        } else {
+            endSegment();
+        }
+    }
+
+    private void requireRoom(long bytes) throws IOException {
+        if (!services.room().mayWrite(log.directory(), bytes)) {
+            throw new IOException("the disk has too little room for a second copy of the segment");
+        }
+    }
+
+    private void install() throws IOException {
+        terms.owner().run(segment()::install);
+        repaired++;
+        services.stats().segmentRepaired();
+        if (skipped.isEmpty()) {
+            LOG.info("{}: a segment before offset {} is repaired from other replicas", host.name(), position);
+        } else {
+            LOG.warn("{}: the offsets {} are skipped with an operator's consent", host.name(), skipped);
+        }
+        onDisk(segment().isDone() ? this::endSegment : this::rewrite);
+    }
+
+    private void endSegment() {
+        release();
+        onOwner(this::beginSegment);
+    }
+
+    private void end() {
+        terms.ended()
+                .accept(new Result(
+                        repaired,
+                        verifiedBytes,
+                        fetchedBytes,
+                        List.copyOf(lost),
+                        sources.unanswered(),
+                        leaderRefusal,
+                        blocked,
+                        List.copyOf(suspects)));
+    }
+
+    private void onDisk(OwnerThread.Step step) {
+        try {
+            host.runOnDisk(log.directory(), () -> run(step));
+        } catch (RejectedExecutionException e) {
+            release();
+        }
+    }
+
+    private void onOwner(OwnerThread.Step step) {
+        if (!host.later(() -> run(step))) {
+            release();
+        }
+    }
+
+    private void run(OwnerThread.Step step) {
+        try {
+            step.run();
+        } catch (LogClosedException e) {
+            abort();
+        } catch (IOException e) {
+            // The cause may last for months: attempts 0, 1, 2, 4 and so on are logged.
+            LOG.atLevel(Integer.bitCount(terms.attempt()) <= 1 ? Level.WARN : Level.DEBUG)
+                    .log("{}: its repair is tried again later: {}", host.name(), e.getMessage());
+            abort();
+        } catch (RuntimeException | InternalError e) {
+            LOG.error("{}: its repair failed, and is tried again later", host.name(), e);
+            abort();
+        }
+    }
+
+    private void abort() {
+        onDisk(() -> {
+            release();
+            host.later(this::end);
+        });
+    }
+
+    private void release() {
+        var unfinished = segment;
+        segment = null;
+        try (unfinished;
+                var _ = verification) {
+            verification = null;
+        } catch (IOException e) {
+            LOG.debug("{}: the next start deletes what its repair has left", host.name(), e);
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.Durability;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.core.IsrProposal;
+import io.weirlog.replication.core.LeaderEvent;
+import io.weirlog.replication.core.StreamSession;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the role of a partition what its newest assignment says.
+///
+/// ```
+/// log       assignment                  role
+/// opening   any                         none; the newest assignment counts once the log is open
+/// open      this broker leads           none until the epoch is begun durably (R4), then LeaderRole
+/// open      another broker leads        FollowerRole
+/// open      nobody leads                none
+/// no room   another broker leads        FollowerRole that only deletes; Outages begins and ends it
+/// any       of the same leader epoch    the same as before, which is told of it
+/// ```
+///
+/// Everything but [#whileIn] is for the owner thread.
+final class RoleManager implements RoleContext {
+    private static final Logger LOG = LoggerFactory.getLogger(RoleManager.class);
+    private static final long WARNING_MILLIS = 1000;
+
+    private final PartitionContext host;
+    private final HostServices services;
+    private final ReplicaLog log;
+    private final PublishedView published;
+    private final FormerRoles former;
+    private final LogWork work;
+    private @Nullable PartitionRole role;
+    /// No file could be opened for it, until the next tick.
+    private boolean roleIsMissing;
+
+    private long warnedMillis = Long.MIN_VALUE / 2;
+
+    /// @param lastSession that no attempt of this replica to follow has the number of
+    RoleManager(
+            PartitionContext host,
+            HostServices services,
+            ReplicaLog log,
+            PublishedView published,
+            StreamSession lastSession) {
+        this.host = host;
+        this.services = services;
+        this.log = log;
+        this.published = published;
+        this.former = new FormerRoles(lastSession);
+        this.work = new LogWork(host, this::limitReached);
+    }
+
+    Optional<PartitionRole> current() {
+        return Optional.ofNullable(role);
+    }
+
+    boolean hasRole() {
+        return role != null;
+    }
+
+    Optional<LeaderRole> leader() {
+        return role instanceof LeaderRole leader ? Optional.of(leader) : Optional.empty();
+    }
+
+    /// Whether another thread has the log ([LogWork]). Nobody may change it meanwhile, and assignments wait.
+    boolean isLogBusy() {
+        return work.isInFlight();
+    }
+
+    // From one role to the next.
+
+    /// The assignment has changed.
+    void changed(PartitionAssignment known, PartitionAssignment changed, PartitionLog openLog) {
+        var sameTerm = changed.leaderEpoch().equals(known.leaderEpoch());
+        if (sameTerm && role != null) {
+            role.changed(changed);
+        } else if (!sameTerm) {
+            end(AppendResult.UnknownCause.LEADERSHIP_LOST, "another leader epoch began before the acknowledgement");
+            take(openLog);
+        }
+    }
+
+    /// Begins the role that the assignment gives.
+    void take(PartitionLog openLog) {
+        roleIsMissing = false;
+        // A cut during which the disk filled up has not been announced.
+        published.know(within(openLog, published.highWatermark()));
+        var assignment = host.assignment();
+        if (assignment.isLedBy(services.self())) {
+            promote(assignment, openLog);
+            return;
+        }
+        published.publish(new PartitionView.Following(
+                assignment.leader(), assignment.leaderEpoch(), published.highWatermark(), openLog));
+        follow(openLog);
+    }
+
+    /// Begins to follow, if another broker leads. The view stays as it is.
+    void follow(PartitionLog openLog) {
+        var assignment = host.assignment();
+        if (assignment.leader().isPresent() && !assignment.isLedBy(services.self())) {
+            var follower = new FollowerRole(this, services, published, assignment, openLog, former.lastSession());
+            role = follower;
+            follower.start();
+        }
+    }
+
+    private static Offset within(PartitionLog openLog, Offset highWatermark) {
+        var end = openLog.logEndOffset();
+        var atMost = highWatermark.isAfter(end) ? end : highWatermark;
+        return atMost.isBefore(openLog.logStartOffset()) ? openLog.logStartOffset() : atMost;
+    }
+
+    void takeIfMissing(PartitionLog openLog) {
+        if (roleIsMissing) {
+            take(openLog);
+        }
+    }
+
+    private void promote(PartitionAssignment promoted, PartitionLog openLog) {
+        if (!(published.current() instanceof PartitionView.Opening)) {
+            published.publish(new PartitionView.Following(
+                    Optional.empty(), promoted.leaderEpoch(), published.highWatermark(), openLog));
+        }
+        work.begin(
+                openLog,
+                "lead in epoch " + promoted.leaderEpoch(),
+                () -> {
+                    beginEpoch(promoted, openLog);
+                    return () -> promoted(promoted, openLog);
+                },
+                () -> {});
+    }
+
+    /// R4. Off the owner's thread.
+    private void beginEpoch(PartitionAssignment promoted, PartitionLog openLog) throws IOException {
+        // It may have been cut as a follower, and have had no room to note that.
+        services.watermarks().cut(promoted.id(), openLog);
+        openLog.beginEpoch(promoted.leaderEpoch());
+        if (promoted.logConfig().durability() == Durability.FSYNC
+                && openLog.logEndOffset().isAfter(openLog.logStartOffset())) {
+            // What recovery found may never have been synced, and leading it means calling it safe.
+            openLog.sync();
+        }
+    }
+
+    private void promoted(PartitionAssignment promoted, PartitionLog openLog) {
+        if (!log.isOpen() || published.isFailed()) {
+            return; // Released meanwhile, or out of service.
+        }
+        var assignment = host.assignment();
+        if (!promoted.leaderEpoch().equals(assignment.leaderEpoch())) {
+            take(openLog);
+            return;
+        }
+        var leader = new LeaderRole(this, services, published, assignment, openLog);
+        role = leader;
+        former.leader(assignment.leaderEpoch()).ifPresent(leader::continueFrom);
+        former.forgetLeader();
+        published.know(leader.highWatermark());
+        published.prepare(
+                new PartitionView.Leading(leader.epoch(), openLog.logEndOffset(), leader.highWatermark(), openLog));
+        leader.start();
+        published.wakeAll();
+    }
+
+    /// Ends the role, if there is one: whoever waits is told that the outcome is unknown.
+    void end(AppendResult.UnknownCause cause, String message) {
+        var ended = role;
+        if (ended != null) {
+            published.know(ended.highWatermark());
+            ended.leaveTo(former);
+            role = null;
+            published.lags(Map.of());
+            ended.end(cause, message);
+        }
+    }
+
+    // For the role.
+
+    @Override
+    public String name() {
+        return host.name();
+    }
+
+    @Override
+    public void requestSync() {
+        log.requestSync();
+    }
+
+    @Override
+    public void flushIfDue() {
+        if (role != null) {
+            log.flushIfDue(services.nowMillis());
+        }
+    }
+
+    @Override
+    public void storageFailed(IOException failure) {
+        host.storageFailed(failure);
+    }
+
+    @Override
+    public void outOfRoom(String message) {
+        host.outOfRoom(message);
+    }
+
+    @Override
+    public void runOnDisk(PartitionRole asks, String what, LogWork.Step step, Runnable release) {
+        var known = host.assignment();
+        var openLog = log.current().orElseThrow();
+        work.begin(
+                openLog,
+                what,
+                () -> {
+                    var next = step.run();
+                    return () -> resume(asks, known, openLog, next);
+                },
+                release);
+    }
+
+    /// An assignment that came meanwhile goes first: a follower must not confirm a leader that it knows is deposed.
+    private void resume(PartitionRole asked, PartitionAssignment known, PartitionLog openLog, Runnable next) {
+        if (asked.equals(role)) {
+            changed(known, host.assignment(), openLog);
+        }
+        if (asked.equals(role)) {
+            next.run();
+        }
+    }
+
+    @Override
+    public void whileIn(PartitionRole asked, Runnable task, Runnable then) {
+        var taken = host.later(() -> {
+            try {
+                if (asked.equals(role)) {
+                    task.run();
+                }
+            } finally {
+                then.run();
+            }
+        });
+        if (!taken) {
+            then.run();
+        }
+    }
+
+    @Override
+    public void propose(IsrProposal proposal, Function<IsrController.Outcome, LeaderEvent.ProposalAnswered> answer) {
+        services.isrProposals()
+                .propose(
+                        new IsrController.Change(host.assignment().id(), proposal),
+                        outcome -> host.later(() -> answered(proposal.leaderEpoch(), answer.apply(outcome))));
+    }
+
+    private void answered(LeaderEpoch epoch, LeaderEvent.ProposalAnswered answer) {
+        leader().filter(leader -> leader.epoch().equals(epoch))
+                .ifPresentOrElse(
+                        leader -> leader.answered(answer),
+                        () -> former.leader(epoch).ifPresent(machine -> machine.step(answer)));
+    }
+
+    @Override
+    public void ask(PartitionRole asks, IsrProposal proposal, Consumer<IsrController.Outcome> answer) {
+        services.isrProposals()
+                .propose(
+                        new IsrController.Change(host.assignment().id(), proposal),
+                        outcome -> whileIn(asks, () -> answer.accept(outcome), () -> {}));
+    }
+
+    @Override
+    public void limitReached(SystemLimitException limit) {
+        var openLog = log.current();
+        end(AppendResult.UnknownCause.STORAGE_FAILED, "too many files are open");
+        if (openLog.isEmpty() || published.isFailed()) {
+            return;
+        }
+        LOG.warn("{} tries again: {}", host.name(), limit.getMessage());
+        roleIsMissing = true;
+        published.publish(new PartitionView.Following(
+                Optional.empty(), host.assignment().leaderEpoch(), published.highWatermark(), openLog.get()));
+        host.signalIfSettled();
+    }
+
+    @Override
+    public void warnOf(SystemLimitException limit) {
+        var nowMillis = services.nowMillis();
+        if (nowMillis - warnedMillis >= WARNING_MILLIS) {
+            warnedMillis = nowMillis;
+            LOG.warn("{}: {}", host.name(), limit.getMessage());
+        }
+    }
+}

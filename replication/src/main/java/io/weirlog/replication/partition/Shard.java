@@ -1,0 +1,240 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.InvariantViolation;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.UnansweredAppends;
+import io.weirlog.replication.execution.Execution;
+import io.weirlog.replication.execution.ReplicationClock;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jctools.queues.MpscArrayQueue;
+import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The owner of a share of the partitions.
+///
+/// It works in turns: it takes what has come in meanwhile, lets each partition collect its part, and ends the turn for
+/// each partition once, so that a partition writes once a turn however many requests came. Appends come through a
+/// bounded inbox. Control tasks have their own, unbounded by type but not in fact: each partition has at most one sync
+/// in flight, roles change only by metadata, and a leader's messages are bounded by credit and by [NewestMoved].
+public final class Shard implements Execution.Turns, AutoCloseable {
+    /// Writing a batch of this size takes longer than waking a thread. The thread that brings it can receive and
+    /// check the next one meanwhile, so one connection uses several processors.
+    static final int LARGE_BATCH_BYTES = 64 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
+    private static final int APPENDS_A_TURN_MAX = 1024;
+    private static final long TICK_NANOS = Duration.ofMillis(TICK_MILLIS).toNanos();
+
+    private final MpscArrayQueue<UnansweredAppends<Member>.Entry> inbox;
+    private final UnansweredAppends<Member> unanswered = new UnansweredAppends<>();
+    private final MpscUnboundedArrayQueue<Runnable> control = new MpscUnboundedArrayQueue<>(1024);
+    private final ReplicationClock clock;
+    private final Execution.Owner owner;
+    private final Consumer<Throwable> onDeath;
+    private final int number;
+    /// Partitions with something to write this turn, in the order in which they got it.
+    private final Set<Member> active = new LinkedHashSet<>();
+    /// Partitions with appends that wait, and so with deadlines.
+    private final Set<Member> waiting = new LinkedHashSet<>();
+    private long nextTickNanos;
+    private volatile boolean closing;
+    /// Fails if the owner dies.
+    private final CompletableFuture<Void> death = new CompletableFuture<>();
+
+    /// A partition, as its owner knows it. For the owner thread, but for [#name].
+    public interface Member {
+        /// For people.
+        String name();
+
+        /// Comes before each append and each task for it.
+        void wake();
+
+        /// Takes an append, to be written at the end of the turn.
+        void collect(AppendCommand command);
+
+        /// Writes all that the turn collected, at once.
+        void endTurn();
+
+        /// Whether somebody waits, and so has a deadline.
+        boolean hasWaiters();
+
+        /// Answers those who have waited too long.
+        void expire(long nowNanos);
+
+        /// Stops serving: it has failed.
+        void stop(String message);
+
+        /// How the JVM reports a mapped page that cannot be read or written, if the log has not dealt with it.
+        void pageUnreadable(InternalError failure);
+    }
+
+    /// @param onDeath told if the owner ends by an error, after which its partitions answer nobody
+    public Shard(
+            int number, int inboxAppendsMax, ReplicationClock clock, Execution execution, Consumer<Throwable> onDeath) {
+        this.inbox = new MpscArrayQueue<>(inboxAppendsMax);
+        this.clock = clock;
+        this.number = number;
+        this.onDeath = onDeath;
+        this.nextTickNanos = clock.nanoTime() + TICK_NANOS;
+        this.owner = execution.owner(number, this);
+    }
+
+    @Override
+    public void died(Throwable cause) {
+        closing = true;
+        death.completeExceptionally(cause);
+        LOG.error("shard {} died", number, cause);
+        onDeath.accept(cause);
+        // Those that no turn has taken are certainly not in a log: their writers go on elsewhere.
+        inbox.drain(entry -> entry.take().ifPresent(command -> command.refuse(new AppendRefusal.ShuttingDown())));
+    }
+
+    /// Hands an append to its owner; false if the inbox is full or the shard is closing.
+    boolean offer(Member member, AppendCommand command) {
+        // Once it is in the inbox, a turn may close the batch.
+        var isLarge = command.batch().length() >= LARGE_BATCH_BYTES;
+        var entry = unanswered.add(member, command);
+        if (closing || !inbox.offer(entry)) {
+            return !entry.withdraw();
+        }
+        if (isLarge) {
+            owner.wakeOwnThread();
+        } else {
+            owner.wake();
+        }
+        return true;
+    }
+
+    /// Answers in place of an owner that waits for its disk: see [UnansweredAppends].
+    public void abandon(Function<Member, Optional<AppendRefusal>> refusals) {
+        unanswered.abandon(refusals);
+    }
+
+    /// Runs `task` on the owner thread, after everything that this thread handed over before.
+    ///
+    /// @throws RejectedExecutionException if the shard is closing
+    public void execute(Runnable task) {
+        if (closing) {
+            throw new RejectedExecutionException("the shard is closing");
+        }
+        control.offer(task);
+        owner.wake();
+    }
+
+    /// As [#execute], but does nothing if the shard is closing.
+    public void executeIfAlive(Runnable task) {
+        try {
+            execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("shard {} has closed", number);
+        }
+    }
+
+    /// Waits for a task that was handed to the owner. Not for the owner itself.
+    ///
+    /// @throws ExecutionException if it failed, or the owner died before it came to it
+    public void await(CompletableFuture<?> task) throws InterruptedException, ExecutionException {
+        owner.await(CompletableFuture.anyOf(task, death));
+    }
+
+    // By the owner.
+
+    @Override
+    public boolean turn() {
+        var worked = control.drain(Shard::runGuarded, APPENDS_A_TURN_MAX);
+        worked += inbox.drain(this::collect, APPENDS_A_TURN_MAX);
+        for (var member : active) {
+            guarded(member, member::endTurn);
+            if (member.hasWaiters()) {
+                waiting.add(member);
+            }
+        }
+        active.clear();
+        var now = clock.nanoTime();
+        if (now - nextTickNanos >= 0) {
+            tick(now);
+            nextTickNanos = now + TICK_NANOS;
+        }
+        return worked > 0;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return inbox.isEmpty() && control.isEmpty();
+    }
+
+    @Override
+    public boolean hasDeadlines() {
+        return !waiting.isEmpty();
+    }
+
+    private void collect(UnansweredAppends<Member>.Entry entry) {
+        var member = entry.member();
+        entry.take().ifPresent(command -> {
+            member.wake();
+            member.collect(command);
+            active.add(member);
+        });
+    }
+
+    private void tick(long nowNanos) {
+        for (var each = waiting.iterator(); each.hasNext(); ) {
+            var member = each.next();
+            guarded(member, () -> member.expire(nowNanos));
+            if (!member.hasWaiters()) {
+                each.remove();
+            }
+        }
+    }
+
+    /// A contradiction in one partition stops that partition, not the others.
+    static void guarded(Member member, Runnable work) {
+        try {
+            work.run();
+        } catch (InvariantViolation e) {
+            member.stop("contradicts itself: " + e.getMessage());
+            LOG.error("{} stopped: it contradicts itself", member.name(), e);
+        } catch (RuntimeException e) {
+            member.stop("failed: " + e.getClass().getSimpleName());
+            LOG.error("{} stopped", member.name(), e);
+        } catch (InternalError e) {
+            member.pageUnreadable(e);
+        }
+    }
+
+    private static void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | InternalError e) {
+            LOG.error("a task of the shard failed", e);
+        }
+    }
+
+    /// Runs `work`, which concerns `member`, on the owner thread.
+    public void executeFor(Member member, Runnable work) {
+        execute(() -> {
+            member.wake();
+            guarded(member, work);
+            if (member.hasWaiters()) {
+                waiting.add(member);
+            }
+        });
+    }
+
+    /// Lets the owner finish what it has and waits for its end.
+    @Override
+    public void close() {
+        closing = true;
+        owner.close();
+    }
+}

@@ -1,0 +1,229 @@
+package io.weirlog.replication.scrub;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.ByteThrottle;
+import io.weirlog.log.LogScrub;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.ScrubFinding;
+import io.weirlog.replication.execution.Execution;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.PartitionHost;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Scrubs one data directory on a timer of its own, so that a hung disk delays no other. Each run of the timer reads
+/// one chunk. Requested scrubs go before the recurring pass.
+final class DirectoryScrubber {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrubber.class);
+    /// A small read costs a disk about as much as one of this size. So the rate also bounds the number of reads.
+    private static final long READ_COST_BYTES_MIN = 64 << 10;
+    /// The wall clock may jump while the scrubber is idle.
+    private static final long IDLE_MILLIS_MAX = 60_000;
+    private static final long WAIT_MILLIS = 100;
+    private static final long RETRY_MILLIS = 10_000;
+
+    private final ScrubPasses passes;
+    private final Execution.Timer timer;
+    private final Surroundings around;
+    private final Optional<ByteThrottle> passThrottle;
+    private final ByteThrottle requestThrottle;
+    private final LongAdder readBytes = new LongAdder();
+    private final LongAdder damagedSegments = new LongAdder();
+    private final LongAdder damagedIndexes = new LongAdder();
+
+    // For the timer's thread.
+    private final Queue<Requested> requests = new ArrayDeque<>();
+    private @Nullable ByteBuffer buffer;
+    /// Counts the scheduled runs. Only the latest one does anything.
+    private long runs;
+
+    /// @param mayPass whether the directory is in service, and the broker has opened its partitions
+    /// @param damaged see `ReplicaManager.damaged`
+    record Surroundings(
+            ScrubConfig config,
+            ReplicationClock clock,
+            BooleanSupplier mayPass,
+            BiConsumer<TopicPartition, OffsetRange> damaged) {}
+
+    private record Requested(ReplicaScrub replica, RequestedScrub scrub) {
+        int partition() {
+            return replica.host().assignment().id().partition();
+        }
+    }
+
+    DirectoryScrubber(ScrubPasses passes, Execution.Timer timer, Surroundings around) {
+        this.passes = passes;
+        this.timer = timer;
+        this.around = around;
+        var nowNanos = around.clock().nanoTime();
+        var rate = around.config().bytesPerSecond();
+        this.passThrottle =
+                rate.isPresent() ? Optional.of(new ByteThrottle(rate.getAsLong(), nowNanos)) : Optional.empty();
+        this.requestThrottle = new ByteThrottle(around.config().requestedBytesPerSecond(), nowNanos);
+    }
+
+    void wake() {
+        timer.schedule(() -> runIn(0), 0);
+    }
+
+    void request(List<PartitionHost> hosts, RequestedScrub scrub) {
+        timer.schedule(
+                () -> {
+                    hosts.forEach(host -> requests.add(new Requested(new ReplicaScrub(host, Offset.ZERO), scrub)));
+                    runIn(0);
+                },
+                0);
+    }
+
+    ScrubStats stats() {
+        var known = passes.checkpoint();
+        return new ScrubStats(
+                known.map(ScrubCheckpoint::completedMillis).orElse(OptionalLong.empty()),
+                known.map(one -> one.ageMillis(around.clock().wallMillis())).orElse(0L),
+                readBytes.sum(),
+                damagedSegments.sum(),
+                damagedIndexes.sum());
+    }
+
+    /// Completes once the checkpoint is saved and no more steps will run.
+    CompletableFuture<@Nullable Void> finish() {
+        var finished = new CompletableFuture<@Nullable Void>();
+        timer.schedule(
+                () -> {
+                    runs++;
+                    if (passThrottle.isPresent() && around.mayPass().getAsBoolean()) {
+                        passes.save();
+                    }
+                    finished.complete(null);
+                },
+                0);
+        return finished;
+    }
+
+    void stop() {
+        timer.stop();
+    }
+
+    private void runIn(long millis) {
+        var run = ++runs;
+        timer.schedule(
+                () -> {
+                    if (run == runs) {
+                        runIn(step());
+                    }
+                },
+                millis);
+    }
+
+    /// Returns the pause before the next step.
+    private long step() {
+        try {
+            var requested = requests.peek();
+            return requested != null ? stepOfRequest(requested) : stepOfPass();
+        } catch (IOException e) {
+            LOG.warn("the scrubber pauses: {}", e.toString());
+            return RETRY_MILLIS;
+        } catch (OutOfMemoryError e) {
+            LOG.error("the scrubber pauses", e);
+            return RETRY_MILLIS;
+        }
+    }
+
+    private long stepOfRequest(Requested requested) throws IOException {
+        return switch (advance(requested.replica())) {
+            case ReplicaScrub.Outcome.Read(var step) -> {
+                requested.scrub().read(requested.partition(), step);
+                yield pauseAfter(step, requestThrottle);
+            }
+            case ReplicaScrub.Outcome.Waits _ -> WAIT_MILLIS;
+            case ReplicaScrub.Outcome.Ended(var isWhole) -> {
+                requests.remove();
+                requested.scrub().ended(requested.partition(), isWhole);
+                yield 0;
+            }
+        };
+    }
+
+    private long stepOfPass() throws IOException {
+        if (!around.mayPass().getAsBoolean()) {
+            return IDLE_MILLIS_MAX;
+        }
+        var dueInMillis = passes.load()
+                .dueInMillis(
+                        around.clock().wallMillis(), around.config().interval().toMillis());
+        if (passThrottle.isEmpty() || dueInMillis > 0) {
+            return passThrottle.isEmpty() ? IDLE_MILLIS_MAX : Math.min(dueInMillis, IDLE_MILLIS_MAX);
+        }
+        var replica = passes.current();
+        if (replica.isEmpty()) {
+            return 0;
+        }
+        return switch (advance(replica.get())) {
+            case ReplicaScrub.Outcome.Read(var step) -> {
+                passes.advanced(replica.get());
+                yield pauseAfter(step, passThrottle.get());
+            }
+            case ReplicaScrub.Outcome.Waits _ -> WAIT_MILLIS;
+            case ReplicaScrub.Outcome.Ended _ -> {
+                passes.replicaEnded();
+                yield 0;
+            }
+        };
+    }
+
+    private ReplicaScrub.Outcome advance(ReplicaScrub replica) throws IOException {
+        try {
+            var outcome = replica.step(this::buffer);
+            if (outcome instanceof ReplicaScrub.Outcome.Read(var step)) {
+                readBytes.add(step.bytes());
+                step.finding().ifPresent(finding -> report(replica.host(), finding));
+            }
+            return outcome;
+        } catch (RuntimeException | InternalError e) {
+            // The last is how the JVM reports that a mapped page cannot be read. One log must not stop the others.
+            LOG.error("{} cannot be scrubbed", replica.host().name(), e);
+            return new ReplicaScrub.Outcome.Ended(false);
+        }
+    }
+
+    private void report(PartitionHost host, ScrubFinding finding) {
+        switch (finding.kind()) {
+            case BATCHES -> {
+                LOG.error("{}: the scrubber found damage: {}", host.name(), finding.problem());
+                around.damaged().accept(host.assignment().id(), finding.offsets());
+                damagedSegments.increment();
+            }
+            case INDEX -> {
+                LOG.warn("{}: the scrubber found a damaged index: {}", host.name(), finding.problem());
+                damagedIndexes.increment();
+            }
+        }
+    }
+
+    private long pauseAfter(LogScrub.Step step, ByteThrottle throttle) {
+        var costBytes = Math.max(step.bytes(), step.reads() * READ_COST_BYTES_MIN);
+        return TimeUnit.NANOSECONDS.toMillis(
+                throttle.take(costBytes, around.clock().nanoTime()));
+    }
+
+    private ByteBuffer buffer() {
+        if (buffer == null) {
+            buffer = LogScrub.newBuffer();
+        }
+        return buffer;
+    }
+}

@@ -1,0 +1,78 @@
+package io.weirlog.replication.scrub;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.LogScrub;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.PartitionView;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The scrub of one replica, up to where its log ends at the first step. It continues if the log is opened anew.
+final class ReplicaScrub {
+    /// Of a replica that is opening or changing its role, a tenth of a second each.
+    private static final int WAITS_MAX = 300;
+
+    private final PartitionHost host;
+    private Offset position;
+    private @Nullable LogScrub scrub;
+    private int waits;
+
+    sealed interface Outcome {
+        record Read(LogScrub.Step step) implements Outcome {}
+
+        /// The log cannot be read yet.
+        record Waits() implements Outcome {}
+
+        /// @param isWhole false if the replica is out of service or gone
+        record Ended(boolean isWhole) implements Outcome {}
+    }
+
+    ReplicaScrub(PartitionHost host, Offset from) {
+        this.host = host;
+        this.position = from;
+    }
+
+    PartitionHost host() {
+        return host;
+    }
+
+    /// The segments before this offset are finished.
+    Offset position() {
+        return position;
+    }
+
+    /// @throws IOException if the step has to be repeated later
+    Outcome step(Supplier<ByteBuffer> buffer) throws IOException {
+        var current = scrub;
+        if (current == null || current.isLogClosed()) {
+            var view = host.view();
+            var begun = logOf(view)
+                    .map(log -> log.scrub(position, log.logEndOffset()))
+                    .filter(one -> !one.isLogClosed());
+            if (begun.isEmpty()) {
+                var isOut = view instanceof PartitionView.Failed || view instanceof PartitionView.Closed;
+                return isOut || ++waits > WAITS_MAX ? new Outcome.Ended(false) : new Outcome.Waits();
+            }
+            current = begun.get();
+            scrub = current;
+        }
+        if (current.isDone()) {
+            return current.isLogClosed() ? new Outcome.Waits() : new Outcome.Ended(true);
+        }
+        var step = current.step(buffer.get());
+        position = current.position();
+        return new Outcome.Read(step);
+    }
+
+    private static Optional<PartitionLog> logOf(PartitionView view) {
+        return switch (view) {
+            case PartitionView.Leading leading -> Optional.of(leading.log());
+            case PartitionView.Following following -> Optional.of(following.log());
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.replication.scrub;
+
+import org.jspecify.annotations.NullMarked;

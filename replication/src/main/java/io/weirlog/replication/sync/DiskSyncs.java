@@ -1,0 +1,120 @@
+package io.weirlog.replication.sync;
+
+import io.weirlog.log.SharedSync;
+import io.weirlog.replication.execution.Execution;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The syncs of one data directory, on threads of its own: a disk that is busy, or gives no answer any more, keeps
+/// nobody waiting who is on another one.
+final class DiskSyncs {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskSyncs.class);
+
+    private final @Nullable SharedSync shared;
+    private final SyncQueue queue;
+    private final LongSupplier nanoTime;
+    private final Execution.Pool threads;
+    private final int threadCount;
+    /// Turns that a thread has or is about to get.
+    private int underWay;
+    /// Of these, those that have not chosen their logs yet.
+    private int beginning;
+    private final CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
+    private boolean closing;
+
+    /// @param shared null where each log has to be synced by itself
+    DiskSyncs(@Nullable SharedSync shared, int threadCount, Execution execution, LongSupplier nanoTime) {
+        this.shared = shared;
+        this.queue = new SyncQueue(shared, new SyncChoice(threadCount));
+        this.nanoTime = nanoTime;
+        this.threads = execution.pool(Execution.Job.SYNC, threadCount);
+        this.threadCount = threadCount;
+    }
+
+    /// See [SyncScheduler.Ticket#request].
+    synchronized void request(WaitingLog log) {
+        queue.add(log);
+        begin();
+    }
+
+    /// Gives each free thread a turn, as far as there are logs for them. Under the lock.
+    private void begin() {
+        while (underWay < threadCount && beginning < queue.available()) {
+            underWay++;
+            beginning++;
+            threads.execute(this::run);
+        }
+        if (closing && underWay == 0) {
+            finished.complete(null);
+        }
+    }
+
+    /// One turn.
+    private void run() {
+        var turn = Optional.<SyncQueue.Turn>empty();
+        var begunNanos = nanoTime.getAsLong();
+        try {
+            turn = next();
+            turn.ifPresent(DiskSyncs::sync);
+        } finally {
+            // Whatever was thrown: nobody would sync any more once all turns were lost.
+            end(turn, nanoTime.getAsLong() - begunNanos);
+        }
+    }
+
+    private synchronized Optional<SyncQueue.Turn> next() {
+        beginning--;
+        return queue.take();
+    }
+
+    private synchronized void end(Optional<SyncQueue.Turn> turn, long nanos) {
+        turn.ifPresent(ended -> queue.ended(ended, nanos));
+        underWay--;
+        begin();
+    }
+
+    private static void sync(SyncQueue.Turn turn) {
+        switch (turn) {
+            case SyncQueue.Turn.One(var log) -> syncOne(log);
+            case SyncQueue.Turn.All(var logs, var together) -> together.sync(logs);
+        }
+    }
+
+    private static void syncOne(WaitingLog waiting) {
+        try {
+            waiting.synced(waiting.log().sync());
+        } catch (IOException e) {
+            waiting.failed(e);
+        } catch (IllegalStateException e) {
+            // Closed meanwhile.
+            waiting.failed(new IOException(e));
+        }
+    }
+
+    // The end.
+
+    /// Completes once all is synced that has been asked for.
+    synchronized CompletableFuture<@Nullable Void> finish() {
+        closing = true;
+        begin();
+        return finished;
+    }
+
+    /// After [#finish], whether that has completed or not.
+    void close() {
+        threads.shutdown();
+        if (shared == null || !finished.isDone()) {
+            return;
+        }
+        try {
+            shared.close();
+        } catch (IOException e) {
+            LOG.warn("a data directory was left open", e);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.weirlog.replication.sync;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.SharedSync;
+import io.weirlog.log.storage.Storage;
+import io.weirlog.replication.directory.StorageFailures;
+import io.weirlog.replication.execution.Execution;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings logs to stable storage off the shards' threads, so that a shard goes on appending while the disk works: the
+/// next sync then covers all that came meanwhile (group commit).
+///
+/// Each data directory has threads of its own ([DiskSyncs]). Where few of its logs wait, each is synced by itself,
+/// several beside each other; where many do, one call serves all ([SharedSync]), and those that come meanwhile wait
+/// for the next.
+///
+/// Syncs that nobody waits for have a thread of their own. One of them may write out a whole segment of a topic with
+/// `durability=page-cache`, and acknowledgements of other topics must not wait behind it.
+public final class SyncScheduler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SyncScheduler.class);
+    private static final long CLOSE_MILLIS_MAX = 30_000;
+
+    private final Map<Path, Disk> disks = new LinkedHashMap<>();
+    private final int threadCount;
+    private final Execution execution;
+    private final LongSupplier nanoTime;
+
+    /// One data directory.
+    ///
+    /// @param awaited the syncs that somebody waits for
+    /// @param flushes all others
+    private record Disk(DiskSyncs awaited, DiskSyncs flushes) {}
+
+    /// A log's place in one of the two queues of its data directory.
+    record Place(DiskSyncs syncs, WaitingLog log) {
+        private void request() {
+            syncs.request(log);
+        }
+    }
+
+    /// A log whose syncs can be asked for.
+    public record Ticket(Place awaited, Place flushed) {
+        /// Asks for a sync that covers everything appended before this call. Asking again before it begins costs
+        /// nothing.
+        public void request() {
+            awaited.request();
+        }
+
+        /// As [#request], if nobody waits for the sync.
+        public void flush() {
+            flushed.request();
+        }
+    }
+
+    /// Opens what the data directories have of shared syncs, before their first log is opened.
+    public static SyncScheduler of(
+            Storage storage, List<Path> folders, SyncConfig config, Execution execution, LongSupplier nanoTime) {
+        var syncer = new SyncScheduler(config.threads(), execution, nanoTime);
+        for (var folder : config.shared() ? folders : List.<Path>of()) {
+            // Each queue has its own: a failure is told once to each, and one call does not wait for the other.
+            syncer.add(folder, open(storage, folder), open(storage, folder));
+        }
+        return syncer;
+    }
+
+    private static @Nullable SharedSync open(Storage storage, Path folder) {
+        try {
+            return SharedSync.open(storage, folder).orElse(null);
+        } catch (IOException e) {
+            LOG.warn("{}: each log is synced by itself", folder, e);
+            return null;
+        }
+    }
+
+    private SyncScheduler(int threadCount, Execution execution, LongSupplier nanoTime) {
+        this.threadCount = threadCount;
+        this.execution = execution;
+        this.nanoTime = nanoTime;
+    }
+
+    private synchronized void add(Path folder, @Nullable SharedSync awaited, @Nullable SharedSync flushes) {
+        disks.put(folder, disk(awaited, flushes));
+    }
+
+    private Disk disk(@Nullable SharedSync awaited, @Nullable SharedSync flushes) {
+        return new Disk(
+                new DiskSyncs(awaited, threadCount, execution, nanoTime),
+                new DiskSyncs(flushes, 1, execution, nanoTime));
+    }
+
+    /// @param synced told of each sync, with the end of what is durable
+    public synchronized Ticket ticket(PartitionLog log, Consumer<Offset> synced, Consumer<IOException> failed) {
+        var disk = disks.computeIfAbsent(StorageFailures.folderOf(log.directory()), _ -> disk(null, null));
+        return new Ticket(
+                new Place(disk.awaited(), new WaitingLog(log, synced, failed)),
+                new Place(disk.flushes(), new WaitingLog(log, synced, failed)));
+    }
+
+    private synchronized List<DiskSyncs> all() {
+        return disks.values().stream()
+                .flatMap(disk -> Stream.of(disk.awaited(), disk.flushes()))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        var all = all();
+        var finished =
+                CompletableFuture.allOf(all.stream().map(DiskSyncs::finish).toArray(CompletableFuture<?>[]::new));
+        try {
+            if (!execution.await(finished, CLOSE_MILLIS_MAX)) {
+                LOG.error("some logs were not synced within {} ms", CLOSE_MILLIS_MAX);
+            }
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("it only completes normally", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            all.forEach(DiskSyncs::close);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.replication.sync;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,111 @@
+package io.weirlog.replication.directory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DirectoryGenerationsTest {
+    private static final Path FOLDER = Path.of("/a");
+
+    private final Witness witness = new Witness();
+    private FaultyStorage disk = FaultyStorage.ofOneThread(1);
+
+    private static final class Witness implements DirectoryGenerations.Registry {
+        final List<Long> proposed = new ArrayList<>();
+        OptionalLong recorded = OptionalLong.of(0);
+        boolean isReachable = true;
+
+        @Override
+        public OptionalLong recorded(Path folder) {
+            return recorded;
+        }
+
+        @Override
+        public CompletableFuture<?> record(Path folder, long generation) {
+            proposed.add(generation);
+            if (isReachable) {
+                recorded = OptionalLong.of(generation);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    @BeforeEach
+    void createFolder() throws IOException {
+        disk.createDirectories(FOLDER);
+        disk.syncDirectory(Path.of("/"));
+    }
+
+    private DirectoryGenerations start() throws IOException {
+        return new DirectoryGenerations(
+                disk, DataDirectories.scan(disk, List.of(DataDirectory.of(FOLDER))), (_, failure) -> fail(failure));
+    }
+
+    @Test
+    void risesAtTheStartAndWhenAWatermarkHasRisen() throws IOException {
+        var generations = start();
+        generations.begin(witness);
+        generations.checkpointed(FOLDER, false);
+        generations.checkpointed(FOLDER, true);
+        generations.checkpointed(FOLDER, false);
+        assertEquals(List.of(1L, 2L), witness.proposed);
+    }
+
+    @Test
+    void noPowerFailureTakesAProposedGenerationBack() throws IOException {
+        for (var mode : LossMode.values()) {
+            var generations = start();
+            generations.begin(witness);
+            generations.checkpointed(FOLDER, true);
+            disk = disk.recoverAs(mode, 1);
+            assertEquals(Map.of(FOLDER, witness.proposed.getLast()), start().found(), mode::name);
+        }
+    }
+
+    @Test
+    void nothingIsWrittenBeforeTheRegistrationOrBelowTheFeatureLevel() throws IOException {
+        var generations = start();
+        generations.checkpointed(FOLDER, true);
+        witness.recorded = OptionalLong.empty();
+        generations.begin(witness);
+        generations.checkpointed(FOLDER, true);
+        assertEquals(List.of(), disk.list(FOLDER));
+
+        witness.recorded = OptionalLong.of(0);
+        generations.checkpointed(FOLDER, false);
+        assertEquals(List.of("generation.1"), disk.list(FOLDER));
+    }
+
+    @Test
+    void aLostProposalIsRepeated() throws IOException {
+        var generations = start();
+        witness.isReachable = false;
+        generations.begin(witness);
+        witness.isReachable = true;
+        generations.checkpointed(FOLDER, false);
+        generations.checkpointed(FOLDER, false);
+        assertEquals(List.of(1L, 1L), witness.proposed);
+    }
+
+    @Test
+    void aCopyLaidOverTheDirectoryCountsAsOldAndContinuesAboveTheRecordedGeneration() throws IOException {
+        disk.openForWrite(FOLDER.resolve("generation.3")).close();
+        disk.openForWrite(FOLDER.resolve("generation.10")).close();
+        witness.recorded = OptionalLong.of(12);
+        var generations = start();
+        assertEquals(Map.of(FOLDER, 3L), generations.found());
+        generations.begin(witness);
+        assertEquals(List.of("generation.13"), disk.list(FOLDER));
+    }
+}

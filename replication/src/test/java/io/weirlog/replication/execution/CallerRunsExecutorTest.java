@@ -1,0 +1,59 @@
+package io.weirlog.replication.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CallerRunsExecutorTest {
+    private final List<String> done = new ArrayList<>();
+
+    private record Noted(String name, List<String> done) implements CallerRunsExecutor.Task {
+        @Override
+        public void here() {
+            done.add(name + " here");
+        }
+
+        @Override
+        public void elsewhere() {
+            done.add(name + " elsewhere");
+            // As one that ends in a network's thread: it begins something of its own.
+            CallerRunsExecutor.within(() -> done.add("after " + name));
+        }
+    }
+
+    private Noted task(String name) {
+        return new Noted(name, done);
+    }
+
+    @Test
+    void whatIsPutOffIsDoneOnceTheWorkIs() {
+        CallerRunsExecutor.within(() -> {
+            assertTrue(CallerRunsExecutor.takeOnce(task("shard")));
+            assertTrue(CallerRunsExecutor.takeOnce(task("shard")));
+            CallerRunsExecutor.within(() -> assertTrue(CallerRunsExecutor.take(task("stream"))));
+            done.add("work");
+        });
+        assertEquals(List.of("work", "shard here", "stream here"), done);
+        assertFalse(CallerRunsExecutor.take(task("late")), "this thread is at nothing");
+    }
+
+    @Test
+    void whatAFailureLeavesGoesToItsOwnThreadsAndNotIntoTheNextWork() {
+        assertThrows(
+                IllegalStateException.class,
+                () -> CallerRunsExecutor.within(() -> {
+                    CallerRunsExecutor.take(task("one"));
+                    CallerRunsExecutor.take(task("two"));
+                    throw new IllegalStateException("as the test wants it");
+                }));
+        assertEquals(List.of("one elsewhere", "after one", "two elsewhere", "after two"), done);
+        done.clear();
+        CallerRunsExecutor.within(() -> CallerRunsExecutor.take(task("next")));
+        assertEquals(List.of("next here"), done);
+    }
+}
