@@ -5,7 +5,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
 import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 
-/// The features of Kafka (KIP-584) that every cluster has. [TransactionApis] announces that of transactions.
+/// The features of Kafka (KIP-584) that every cluster has. `TransactionApis` announces that of transactions.
 final class ClusterFeatures {
     /// Tools derive the broker's version from this level. It stands for Kafka 4.4, whose protocol the port speaks.
     private static final short METADATA_VERSION = 33;

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.server.Broker;
 import io.weirlog.server.node.ClientListener;
 import io.weirlog.server.node.ClientPort;

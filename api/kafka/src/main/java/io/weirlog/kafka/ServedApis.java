@@ -1,6 +1,25 @@
 package io.weirlog.kafka;
 
-import io.weirlog.kafka.ServedApi.Course;
+import io.weirlog.kafka.admin.AccessApis;
+import io.weirlog.kafka.admin.Administration;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.kafka.api.ServedApi.Course;
+import io.weirlog.kafka.api.TopicNaming;
+import io.weirlog.kafka.auth.MissingLoginLog;
+import io.weirlog.kafka.group.FindCoordinatorHandler;
+import io.weirlog.kafka.group.GroupApis;
+import io.weirlog.kafka.network.FailedRequestLog;
+import io.weirlog.kafka.network.SaslRequests;
+import io.weirlog.kafka.records.FetchHandler;
+import io.weirlog.kafka.records.OffsetQueries;
+import io.weirlog.kafka.records.PartitionFetcher;
+import io.weirlog.kafka.records.PendingFetch;
+import io.weirlog.kafka.records.ProduceHandler;
+import io.weirlog.kafka.transaction.InitProducerIdHandler;
+import io.weirlog.kafka.transaction.TransactionApis;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.consume.PreferredReplicas;
 import io.weirlog.server.node.ServedBroker;
@@ -27,11 +46,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The APIs that this port serves, and in which versions: the one table. What clients are told, what is answered, and
 /// the table in `docs/kafka.md` come from here.
-final class ServedApis {
+public final class ServedApis {
     private final Map<Short, ServedApi<?>> byKey = new TreeMap<>();
     private final Consumer<ApiVersionsResponseData> features;
     private final Guard guard;
-    private final FailedRequests failures = new FailedRequests();
+    private final FailedRequestLog failures = new FailedRequestLog();
 
     ServedApis(List<ServedApi<?>> rows) {
         this(rows, _ -> {}, Guard.OPEN);
@@ -48,28 +67,28 @@ final class ServedApis {
     }
 
     /// @param guard says who may do what
-    static ServedApis of(ServedBroker broker, Guard guard) {
+    public static ServedApis of(ServedBroker broker, Guard guard) {
         var topics = broker.topics();
         var entries = broker.entries();
         var means = broker.means();
-        var partitions = new NamedPartitions(topics, entries.partitions());
+        var partitions = new PartitionLookup(topics, entries.partitions());
         var cluster = new ClusterView(broker.facts().clusterId(), topics, broker.listener());
-        var coordinators = new CoordinatorLookup(topics, cluster, entries.groups(), entries.transactions());
-        var produce = new ProduceRequests(
+        var coordinators = new FindCoordinatorHandler(topics, cluster, entries.groups(), entries.transactions());
+        var produce = new ProduceHandler(
                 partitions,
                 cluster,
                 entries.appends(),
                 means.clock(),
-                ProduceRequests.batchBytesMax(broker.config(), topics));
+                ProduceHandler.batchBytesMax(broker.config(), topics));
         var oneDisk = entries.partitions().dataDirectories().size() == 1;
-        var fetch = new FetchRequests(
+        var fetch = new FetchHandler(
                 new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics)),
                 new PendingFetch.Means(entries.partitions(), means.executor(), means.timers(), oneDisk),
                 broker.throttle(),
                 broker.config().limits().maxFetchBytes());
         var offsets = new OffsetQueries(partitions, entries.reads());
         var transactions = new TransactionApis(broker, partitions);
-        var producers = new ProducerIdRequests(entries.producerIds(), transactions.requests());
+        var producers = new InitProducerIdHandler(entries.producerIds(), transactions.requests());
         var rows = new ArrayList<>(Administration.rows(broker, cluster));
         rows.addAll(GroupApis.rows(broker, partitions, guard));
         rows.addAll(transactions.rows());
@@ -101,31 +120,31 @@ final class ServedApis {
         if (broker.config().network().auth().mode() != AuthMode.OBSERVE) {
             return rows;
         }
-        var missing = new MissingLogins(guard);
+        var missing = new MissingLoginLog(guard);
         return rows.stream().<ServedApi<?>>map(row -> missing.before(row)).toList();
     }
 
-    Guard guard() {
+    public Guard guard() {
         return guard;
     }
 
     /// Shared by all connections of the port.
-    FailedRequests failures() {
+    public FailedRequestLog failures() {
         return failures;
     }
 
-    Optional<ServedApi<?>> find(short key) {
+    public Optional<ServedApi<?>> find(short key) {
         return Optional.ofNullable(byKey.get(key));
     }
 
     /// All rows, in the order of their keys.
-    List<ServedApi<?>> rows() {
+    public List<ServedApi<?>> rows() {
         return List.copyOf(byKey.values());
     }
 
     /// The answer to a client that asks in a version that is too new: it asks again with what it finds here. This
     /// answer is always of version 0 (KIP-511).
-    ApiVersionsResponseData unsupportedVersion() {
+    public ApiVersionsResponseData unsupportedVersion() {
         return versions(Errors.UNSUPPORTED_VERSION);
     }
 

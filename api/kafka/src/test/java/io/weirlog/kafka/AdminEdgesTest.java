@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.grpc.Status;
+import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;

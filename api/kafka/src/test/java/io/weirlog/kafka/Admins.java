@@ -13,10 +13,10 @@ import org.apache.kafka.common.KafkaFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Kafka's client for administration, in tests.
-final class Admins {
+public final class Admins {
     private Admins() {}
 
-    static Admin of(TestNode node) {
+    public static Admin of(TestNode node) {
         return of(node, Map.of());
     }
 
@@ -27,13 +27,13 @@ final class Admins {
     }
 
     /// What the client throws to whoever waits for the result.
-    static String refused(Class<? extends Exception> expected, @Nullable KafkaFuture<?> future) {
+    public static String refused(Class<? extends Exception> expected, @Nullable KafkaFuture<?> future) {
         var failure = assertThrows(ExecutionException.class, known(future)::get);
         return String.valueOf(assertInstanceOf(expected, failure.getCause()).getMessage());
     }
 
     /// What the client must have told of.
-    static <T> T known(@Nullable T told) {
+    public static <T> T known(@Nullable T told) {
         return Objects.requireNonNull(told);
     }
 }

@@ -6,7 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.kafka.ServedApi.Course;
+import io.weirlog.kafka.api.ApiHandler;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.kafka.api.ServedApi.Course;
+import io.weirlog.kafka.network.FailedRequestLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -197,7 +202,7 @@ class ConnectionTest {
     @Test
     void logsFailedRequestsWithinABudgetForAllConnections() throws IOException {
         try (var log = LogLines.collect()) {
-            for (var i = 0; i < 3 * FailedRequests.LINES_PER_MINUTE_MAX; i++) {
+            for (var i = 0; i < 3 * FailedRequestLog.LINES_PER_MINUTE_MAX; i++) {
                 try (var client = port.connect()) {
                     var header = beat(client);
                     await(() -> asked.size() == 1);
@@ -206,7 +211,7 @@ class ConnectionTest {
                 }
             }
             var logged = log.containing("IllegalStateException: a fault");
-            assertEquals(FailedRequests.LINES_PER_MINUTE_MAX, logged.size());
+            assertEquals(FailedRequestLog.LINES_PER_MINUTE_MAX, logged.size());
         }
     }
 

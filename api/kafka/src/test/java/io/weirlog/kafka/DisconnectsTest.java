@@ -4,6 +4,9 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.request.Throttle;
 import java.io.ByteArrayOutputStream;

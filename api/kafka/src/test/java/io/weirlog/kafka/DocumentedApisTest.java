@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
 import java.nio.file.Files;

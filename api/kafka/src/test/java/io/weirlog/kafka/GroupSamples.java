@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Requests about groups, for [Samples]. Those of members are a stranger's: nobody waits for their answers.
-final class GroupSamples {
+public final class GroupSamples {
     static final String GROUP = "sample";
     private static final String STRANGER = "nobody";
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -40,7 +40,7 @@ final class GroupSamples {
     private GroupSamples() {}
 
     /// Makes the groups that there are requests about.
-    static void make(TestNode node) throws ExecutionException, InterruptedException {
+    public static void make(TestNode node) throws ExecutionException, InterruptedException {
         make(node, Map.of());
     }
 

@@ -2,6 +2,11 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.kafka.api.Gate;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.kafka.group.GroupGates;
+import io.weirlog.kafka.transaction.TransactionGates;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
@@ -70,7 +75,7 @@ class HidingGatesTest {
 
     /// What is left of the answer of an API's handler.
     private static <Q extends ApiMessage, A extends ApiMessage> A through(Gate<Q> gate, Q request, A answer) {
-        var asker = new Asker(GUARD, ClientIdentity.at("kafka", Optional.empty()), (short) 1);
+        var asker = new RequestAuthorizer(GUARD, ClientIdentity.at("kafka", Optional.empty()), (short) 1);
         gate.pass(request, asker, _ -> Reply.now(answer)).join();
         return answer;
     }

@@ -18,13 +18,13 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Kafka's own producer and consumer, of text.
-final class KafkaClients {
+public final class KafkaClients {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long WAIT_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
     private KafkaClients() {}
 
-    static Producer<String, String> producer(TestNode node, Map<String, Object> configs) {
+    public static Producer<String, String> producer(TestNode node, Map<String, Object> configs) {
         var all = new HashMap<String, Object>(configs);
         all.put("bootstrap.servers", KafkaSide.of(node).address());
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
@@ -50,7 +50,7 @@ final class KafkaClients {
     }
 
     /// The first records of a partition.
-    static List<ConsumerRecord<String, String>> read(TestNode node, String topic, int count) {
+    public static List<ConsumerRecord<String, String>> read(TestNode node, String topic, int count) {
         try (var consumer = consumer(node, Map.of())) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             return poll(consumer, count);

@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// Setups of nodes that serve Kafka's clients at a [KafkaSide]. Their groups form without the initial delay.
-final class KafkaSetup {
+public final class KafkaSetup {
     private KafkaSetup() {}
 
-    static NodeSetup in(Path folder) {
+    public static NodeSetup in(Path folder) {
         return serving(NodeSetup.in(folder), Optional.empty());
     }
 
@@ -30,7 +30,7 @@ final class KafkaSetup {
     }
 
     /// The first node is the only controller.
-    static TestCluster cluster(Path folder, int size) {
+    public static TestCluster cluster(Path folder, int size) {
         return new TestCluster(folder, size, 1, KafkaSetup::in);
     }
 

@@ -1,6 +1,9 @@
 package io.weirlog.kafka;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.TopicNaming;
+import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.ClientListener;
@@ -15,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Kafka's port of a node from [KafkaSetup]. It remembers the listener that the node opened last.
-final class KafkaSide implements ClientPort {
+public final class KafkaSide implements ClientPort {
     private final KafkaPort real = new KafkaPort();
     private final Optional<Guard> guard;
     private @Nullable KafkaListener listener;
@@ -26,7 +29,7 @@ final class KafkaSide implements ClientPort {
         this.guard = guard;
     }
 
-    static KafkaSide of(TestNode node) {
+    public static KafkaSide of(TestNode node) {
         return node.protocol(KafkaSide.class);
     }
 
@@ -56,7 +59,7 @@ final class KafkaSide implements ClientPort {
     }
 
     /// For `bootstrap.servers`.
-    String address() {
+    public String address() {
         return "127.0.0.1:" + port();
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.kafka.records.InvalidBatchLog;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.fixture.TestNode;
 import java.io.EOFException;
@@ -75,11 +76,11 @@ class LoggedFailuresTest {
         assertTrue(line.contains("CRC32C") && line.contains("('two?lines')"), line);
         assertFalse(line.contains(SECRET), line);
 
-        for (var i = 0; i < 3 * InvalidBatches.LINES_PER_MINUTE_MAX; i++) {
+        for (var i = 0; i < 3 * InvalidBatchLog.LINES_PER_MINUTE_MAX; i++) {
             assertEquals(Errors.CORRUPT_MESSAGE, produce(TOPIC, damaged));
         }
         assertEquals(
-                InvalidBatches.LINES_PER_MINUTE_MAX, log.containing(REFUSED).size());
+                InvalidBatchLog.LINES_PER_MINUTE_MAX, log.containing(REFUSED).size());
         assertEquals(Errors.NONE, produce(TOPIC, Samples.records("value")));
     }
 

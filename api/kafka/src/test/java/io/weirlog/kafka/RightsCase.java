@@ -1,6 +1,8 @@
 package io.weirlog.kafka;
 
-import io.weirlog.kafka.ApiRight.Need;
+import io.weirlog.kafka.api.AnswerErrors;
+import io.weirlog.kafka.api.ApiRight.Need;
+import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;

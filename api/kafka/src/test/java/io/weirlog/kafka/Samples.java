@@ -34,8 +34,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /// A request for each API that is served, which a broker with the topic answers with all that the API tells.
-final class Samples {
-    static final String TOPIC = "sample";
+public final class Samples {
+    public static final String TOPIC = "sample";
 
     private static final int BYTES_MAX = 1 << 20;
 

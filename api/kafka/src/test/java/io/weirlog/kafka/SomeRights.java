@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import io.weirlog.kafka.ApiRight.Need;
+import io.weirlog.kafka.api.ApiRight.Need;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;

@@ -4,7 +4,9 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.kafka.ServedApi.Course;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.kafka.api.ServedApi.Course;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;

@@ -3,7 +3,12 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.kafka.ApiRight.Need;
+import io.weirlog.kafka.admin.ClusterGates;
+import io.weirlog.kafka.api.ApiRight.Need;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.TopicNaming;
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.kafka.records.FetchGate;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
@@ -38,9 +43,9 @@ class UnseenTopicsTest {
         feed.close();
     }
 
-    private Asker asker(int version) {
+    private RequestAuthorizer asker(int version) {
         var client = ClientIdentity.at("kafka", Optional.empty()).provedToBe("ann");
-        return new Asker(rights, client, (short) version);
+        return new RequestAuthorizer(rights, client, (short) version);
     }
 
     /// A request without topics is one about all of them in version 0.

@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
 /// A client that sends exactly what it is given, and reads answers with Kafka's own classes.
-final class Wire implements AutoCloseable {
+public final class Wire implements AutoCloseable {
     private static final int SILENCE_MILLIS_MAX = 20_000;
 
     private final Socket socket;
@@ -28,12 +28,12 @@ final class Wire implements AutoCloseable {
         answers = new DataInputStream(socket.getInputStream());
     }
 
-    static Wire to(TestNode node) throws IOException {
+    public static Wire to(TestNode node) throws IOException {
         return new Wire(KafkaSide.of(node).port());
     }
 
     /// Sends a request and reads its answer.
-    AbstractResponse ask(ApiKeys key, int version, ApiMessage body) throws IOException {
+    public AbstractResponse ask(ApiKeys key, int version, ApiMessage body) throws IOException {
         return read(send(key, version, body));
     }
 

@@ -1,6 +1,6 @@
 package io.weirlog.kafka.migrate;
 
-import io.weirlog.kafka.KafkaTopicConfigs;
+import io.weirlog.kafka.admin.KafkaTopicConfigs;
 import io.weirlog.metadata.core.TopicConfigType;
 import io.weirlog.metadata.core.TopicConfigs;
 import java.math.BigInteger;

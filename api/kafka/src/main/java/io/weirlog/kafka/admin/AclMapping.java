@@ -1,0 +1,95 @@
+package io.weirlog.kafka.admin;
+
+import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.ResourcePattern;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AclRule;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/// Access rules as Kafka's tools write them, and back.
+final class AclMapping {
+    private static final String USER = KafkaPrincipal.USER_TYPE + ":";
+    private static final String ANY_HOST = "*";
+
+    private AclMapping() {}
+
+    static AclBinding binding(AccessRule rule) {
+        var resource = rule.resource();
+        var isCluster = resource.type() == ResourceType.CLUSTER;
+        return new AclBinding(
+                new org.apache.kafka.common.resource.ResourcePattern(
+                        org.apache.kafka.common.resource.ResourceType.valueOf(
+                                resource.type().name()),
+                        isCluster ? Resource.CLUSTER_NAME : resource.name(),
+                        resource.prefix() ? PatternType.PREFIXED : PatternType.LITERAL),
+                new AccessControlEntry(
+                        USER + rule.principal(),
+                        rule.host().toString(),
+                        org.apache.kafka.common.acl.AclOperation.valueOf(
+                                rule.operation().name()),
+                        rule.allow() ? AclPermissionType.ALLOW : AclPermissionType.DENY));
+    }
+
+    /// The rule in the contract's words, which the service checks.
+    ///
+    /// @throws org.apache.kafka.common.errors.ApiException if there can be no such rule here
+    static AclRule rule(AclBinding binding) {
+        var pattern = binding.pattern();
+        var entry = binding.entry();
+        var type = pattern.resourceType();
+        var operation = entry.operation();
+        // These would otherwise become a literal rule, a denial, and a rule for all hosts.
+        if (binding.isUnknown() || entry.host().isEmpty()) {
+            throw Errors.INVALID_REQUEST.exception("the rule has an unknown element, or an empty host");
+        }
+        if (!entry.principal().startsWith(USER)) {
+            throw Errors.INVALID_REQUEST.exception("there are only users, so a principal begins with " + USER);
+        }
+        return AclRule.newBuilder()
+                .setResourceType(
+                        switch (type) {
+                            case TOPIC -> AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
+                            case GROUP -> AclResourceType.ACL_RESOURCE_TYPE_GROUP;
+                            case CLUSTER -> AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
+                            case TRANSACTIONAL_ID -> AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID;
+                            case DELEGATION_TOKEN, USER, ANY, UNKNOWN ->
+                                throw Errors.INVALID_REQUEST.exception("there are no rules about a " + type);
+                        })
+                .setResource(name(type, pattern.name()))
+                .setPrefix(pattern.patternType() == PatternType.PREFIXED)
+                .setPrincipal(entry.principal().substring(USER.length()))
+                .setHost(entry.host().equals(ANY_HOST) ? "" : entry.host())
+                .setOperation(
+                        switch (operation) {
+                            case ALL -> AclOperation.ACL_OPERATION_ALL;
+                            case READ -> AclOperation.ACL_OPERATION_READ;
+                            case WRITE -> AclOperation.ACL_OPERATION_WRITE;
+                            case CREATE -> AclOperation.ACL_OPERATION_CREATE;
+                            case DELETE -> AclOperation.ACL_OPERATION_DELETE;
+                            case ALTER -> AclOperation.ACL_OPERATION_ALTER;
+                            case DESCRIBE -> AclOperation.ACL_OPERATION_DESCRIBE;
+                            case CLUSTER_ACTION -> AclOperation.ACL_OPERATION_CLUSTER_ACTION;
+                            case DESCRIBE_CONFIGS -> AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
+                            case ALTER_CONFIGS -> AclOperation.ACL_OPERATION_ALTER_CONFIGS;
+                            case IDEMPOTENT_WRITE -> AclOperation.ACL_OPERATION_IDEMPOTENT_WRITE;
+                            case CREATE_TOKENS, DESCRIBE_TOKENS, TWO_PHASE_COMMIT, ANY, UNKNOWN ->
+                                throw Errors.INVALID_REQUEST.exception("there are no rules about " + operation);
+                        })
+                .setDeny(entry.permissionType() == AclPermissionType.DENY)
+                .build();
+    }
+
+    private static String name(org.apache.kafka.common.resource.ResourceType type, String name) {
+        return type == org.apache.kafka.common.resource.ResourceType.CLUSTER && name.equals(Resource.CLUSTER_NAME)
+                ? ResourcePattern.CLUSTER_NAME
+                : name;
+    }
+}

@@ -1,0 +1,132 @@
+package io.weirlog.kafka.admin;
+
+import io.grpc.Channel;
+import io.grpc.Deadline;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.kafka.api.KafkaErrors;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.server.node.ServedBroker;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AccessServiceGrpc.AccessServiceBlockingStub;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AdminServiceGrpc.AdminServiceBlockingStub;
+import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.v1.QuorumServiceGrpc.QuorumServiceBlockingStub;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/// Calls the services for administration within this process, on behalf of a request's client. All calls of one request
+/// share its timeout.
+final class AdminCalls {
+    /// For requests without a timeout. Some bindings of librdkafka send 0 and count a timeout as success, so the work
+    /// has to be done all the same.
+    private static final int WAIT_MILLIS_DEFAULT = 30_000;
+
+    private static final int WAIT_MILLIS_MAX = 300_000;
+    private static final int TOGETHER_MAX = 32;
+    /// Bounds the answer, which is larger than the request.
+    private static final int ITEMS_MAX = 10_000;
+    /// The service takes no more in one call.
+    private static final int PARTITIONS_MAX = 1_000;
+
+    private final Channel services;
+    private final Deadline deadline;
+
+    private AdminCalls(Channel services, Deadline deadline) {
+        this.services = services;
+        this.deadline = deadline;
+    }
+
+    /// @param timeoutMillis how long the client waits; 0 or less if it does not say
+    static AdminCalls of(ServedBroker.Entries entries, RequestContext context, int timeoutMillis) {
+        var waitMillis = timeoutMillis <= 0 ? WAIT_MILLIS_DEFAULT : Math.min(timeoutMillis, WAIT_MILLIS_MAX);
+        return new AdminCalls(entries.servicesFor(context.client()), Deadline.after(waitMillis, TimeUnit.MILLISECONDS));
+    }
+
+    /// Blocks until there is an answer.
+    ///
+    /// @throws ApiException if the service refuses
+    <A> A ask(Function<AdminServiceBlockingStub, A> call) {
+        try {
+            return call.apply(AdminServiceGrpc.newBlockingStub(services).withDeadline(deadline));
+        } catch (StatusRuntimeException e) {
+            throw KafkaErrors.of(e);
+        }
+    }
+
+    /// The same for users, rights and quotas.
+    <A> A askAccess(Function<AccessServiceBlockingStub, A> call) {
+        try {
+            return call.apply(AccessServiceGrpc.newBlockingStub(services).withDeadline(deadline));
+        } catch (StatusRuntimeException e) {
+            throw KafkaErrors.of(e);
+        }
+    }
+
+    /// The same for the metadata quorum.
+    <A> A askQuorum(Function<QuorumServiceBlockingStub, A> call) {
+        try {
+            return call.apply(QuorumServiceGrpc.newBlockingStub(services).withDeadline(deadline));
+        } catch (StatusRuntimeException e) {
+            throw KafkaErrors.of(e);
+        }
+    }
+
+    /// Handles each item of a request by itself, several at the same time.
+    ///
+    /// @param name what the item is about; two items with the same name contradict each other and are refused
+    /// @param work may block
+    /// @param refused makes the answer for an item that fails
+    /// @return the answers in the order of the items
+    /// @throws ApiException if there are too many items
+    static <Q, A> List<A> each(
+            Collection<Q> items, Function<Q, ?> name, Function<Q, A> work, BiFunction<Q, ApiError, A> refused) {
+        if (items.size() > ITEMS_MAX) {
+            throw Errors.POLICY_VIOLATION.exception(
+                    "a request names at most " + ITEMS_MAX + " topics or resources, not " + items.size());
+        }
+        var byName = new LinkedHashMap<Object, List<Q>>();
+        items.forEach(item ->
+                byName.computeIfAbsent(name.apply(item), _ -> new ArrayList<>()).add(item));
+        return byName.values().stream()
+                .gather(Gatherers.mapConcurrent(TOGETHER_MAX, same -> {
+                    var item = same.getFirst();
+                    try {
+                        if (same.size() > 1) {
+                            throw Errors.INVALID_REQUEST.exception("the request names this more than once");
+                        }
+                        return work.apply(item);
+                    } catch (ApiException e) {
+                        return refused.apply(item, ApiError.fromThrowable(e));
+                    }
+                }))
+                .toList();
+    }
+
+    /// Asks about any number of partitions, in batches that the service accepts.
+    ///
+    /// @param ask answers for each partition of a batch, in their order
+    /// @param refused makes the answer for the partitions of a batch that fails
+    static <Q, A> List<A> inBatches(List<Q> partitions, Function<List<Q>, List<A>> ask, Function<ApiError, A> refused) {
+        var answers = new ArrayList<A>(partitions.size());
+        for (var from = 0; from < partitions.size(); from += PARTITIONS_MAX) {
+            var batch = partitions.subList(from, Math.min(from + PARTITIONS_MAX, partitions.size()));
+            try {
+                answers.addAll(ask.apply(batch));
+            } catch (ApiException e) {
+                answers.addAll(Collections.nCopies(batch.size(), refused.apply(ApiError.fromThrowable(e))));
+            }
+        }
+        return answers;
+    }
+}

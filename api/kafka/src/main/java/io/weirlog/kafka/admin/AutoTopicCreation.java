@@ -1,0 +1,102 @@
+package io.weirlog.kafka.admin;
+
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.core.TopicNames;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.request.LogBudget;
+import io.weirlog.server.request.TopicLookup;
+import io.weirlog.v1.CreateTopicRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Creates missing topics when clients look them up to use them (`auto.create.topics.enable`).
+final class AutoTopicCreation {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
+    /// After this time the client hears that the topic does not exist, and asks again.
+    private static final int WAIT_MILLIS_MAX = 10_000;
+
+    private static final Duration QUIET = Duration.ofMinutes(1);
+
+    private final ServedBroker.Entries entries;
+    private final TopicLookup topics;
+    private final ClusterView cluster;
+    private final LogBudget budget = new LogBudget(1, QUIET);
+    /// The topics being created. The clients of an application start together, and share one attempt.
+    private final Map<String, CompletableFuture<Boolean>> underWay = new ConcurrentHashMap<>();
+
+    AutoTopicCreation(ServedBroker.Entries entries, TopicLookup topics, ClusterView cluster) {
+        this.entries = entries;
+        this.topics = topics;
+        this.cluster = cluster;
+    }
+
+    /// Creates the missing topics, then answers as [ClusterView] does.
+    CompletableFuture<Reply> metadata(MetadataRequestData request, RequestContext context) {
+        if (request.allowAutoTopicCreation() && request.topics() != null) {
+            var missing = request.topics().stream()
+                    .flatMap(topic -> Optional.ofNullable(topic.name()).stream())
+                    .filter(this::isMissing)
+                    .distinct()
+                    .toList();
+            var _ = AdminCalls.each(missing, name -> name, name -> make(name, context), (_, _) -> false);
+        }
+        return cluster.metadata(request, context);
+    }
+
+    private boolean isMissing(String name) {
+        return topics.image().topic(name).isEmpty()
+                && TopicNames.problem(name).isEmpty()
+                // These would stay empty: the cluster keeps groups and transactions elsewhere.
+                && !Topic.isInternal(name)
+                && !InternalTopics.isReserved(name);
+    }
+
+    /// Returns once the topic exists or the attempt has failed.
+    private boolean make(String name, RequestContext context) {
+        var making = new CompletableFuture<Boolean>();
+        var earlier = underWay.putIfAbsent(name, making);
+        if (earlier != null) {
+            return earlier.join();
+        }
+        try {
+            making.complete(create(name, context));
+        } finally {
+            underWay.remove(name);
+            making.complete(false);
+        }
+        return making.join();
+    }
+
+    private boolean create(String name, RequestContext context) {
+        var request = CreateTopicRequest.newBuilder().setName(name).build();
+        try {
+            AdminCalls.of(entries, context, WAIT_MILLIS_MAX).ask(service -> service.createTopic(request));
+            LOG.info("topic {} was created because {} looked for it", name, context.client());
+            return true;
+        } catch (TopicExistsException e) {
+            return true; // Another broker was asked for it, too.
+        } catch (ApiException e) {
+            budget.take(System.nanoTime())
+                    .ifPresent(leftOut -> LOG.warn(
+                            "topic {}, which {} looked for, could not be created: {}; {} more such failures were"
+                                    + " not logged",
+                            name,
+                            context.client(),
+                            e.getMessage(),
+                            leftOut));
+            return false;
+        }
+    }
+}

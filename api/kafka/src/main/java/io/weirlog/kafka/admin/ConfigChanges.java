@@ -1,0 +1,196 @@
+package io.weirlog.kafka.admin;
+
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.request.TopicLookup;
+import io.weirlog.v1.AlterTopicRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the configs of topics. Those of a broker are read when it starts, and stay.
+final class ConfigChanges {
+    /// `kafka-reassign-partitions --throttle` sets these. They have no effect: each broker limits moves by itself.
+    private static final Set<String> BROKER_THROTTLES = Set.of(
+            "leader.replication.throttled.rate",
+            "follower.replication.throttled.rate",
+            "replica.alter.log.dirs.io.max.bytes.per.second");
+
+    private final ServedBroker.Entries entries;
+    private final TopicLookup topics;
+
+    ConfigChanges(ServedBroker.Entries entries, TopicLookup topics) {
+        this.entries = entries;
+        this.topics = topics;
+    }
+
+    /// Changes the configs that are named.
+    CompletableFuture<Reply> change(IncrementalAlterConfigsRequestData request, RequestContext context) {
+        var calls = AdminCalls.of(entries, context, 0);
+        return Reply.now(new IncrementalAlterConfigsResponseData()
+                .setResponses(AdminCalls.each(
+                        request.resources(),
+                        resource -> List.of(resource.resourceType(), resource.resourceName()),
+                        resource -> {
+                            if (isTopic(resource.resourceType())) {
+                                alter(calls, resource.resourceName(), resource.configs(), request.validateOnly());
+                            } else {
+                                checkNothingIsSet(resource.configs());
+                            }
+                            return result(resource, ApiError.NONE);
+                        },
+                        ConfigChanges::result)));
+    }
+
+    /// Sets the configs that are named, and resets all others. Clients older than KIP-339 send this.
+    CompletableFuture<Reply> replace(AlterConfigsRequestData request, RequestContext context) {
+        var calls = AdminCalls.of(entries, context, 0);
+        return Reply.now(new AlterConfigsResponseData()
+                .setResponses(AdminCalls.each(
+                        request.resources(),
+                        resource -> List.of(resource.resourceType(), resource.resourceName()),
+                        resource -> {
+                            var changes = replacement(resource);
+                            if (isTopic(resource.resourceType())) {
+                                alter(calls, resource.resourceName(), changes, request.validateOnly());
+                            } else {
+                                checkNothingIsSet(changes);
+                            }
+                            return result(resource, ApiError.NONE);
+                        },
+                        ConfigChanges::result)));
+    }
+
+    private static boolean isTopic(byte type) {
+        return type == ConfigResource.Type.TOPIC.id();
+    }
+
+    private static IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse result(
+            IncrementalAlterConfigsRequestData.AlterConfigsResource resource, ApiError error) {
+        return new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
+                .setResourceType(resource.resourceType())
+                .setResourceName(resource.resourceName())
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message());
+    }
+
+    private static AlterConfigsResponseData.AlterConfigsResourceResponse result(
+            AlterConfigsRequestData.AlterConfigsResource resource, ApiError error) {
+        return new AlterConfigsResponseData.AlterConfigsResourceResponse()
+                .setResourceType(resource.resourceType())
+                .setResourceName(resource.resourceName())
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message());
+    }
+
+    private List<AlterableConfig> replacement(AlterConfigsRequestData.AlterConfigsResource resource) {
+        var changes = new ArrayList<AlterableConfig>();
+        resource.configs()
+                .forEach(config -> changes.add(change(config.name(), OpType.SET).setValue(config.value())));
+        if (isTopic(resource.resourceType())) {
+            explicit(resource.resourceName()).keySet().stream()
+                    .filter(name -> resource.configs().find(name) == null)
+                    .filter(name -> KafkaTopicConfigs.find(name).isPresent() && !KafkaTopicConfigs.isOwn(name))
+                    .forEach(name -> changes.add(change(name, OpType.DELETE)));
+        }
+        return changes;
+    }
+
+    private static AlterableConfig change(String name, OpType operation) {
+        return new AlterableConfig().setName(name).setConfigOperation(operation.id());
+    }
+
+    /// The stored configs of a topic. Empty if the topic does not exist: the service reports that. An earlier
+    /// change, made through another broker, may not have come here yet: it would be undone.
+    private Map<String, String> explicit(String topic) {
+        topics.newest().join();
+        return topics.image().topic(topic).map(TopicImage::configs).orElseGet(Map::of);
+    }
+
+    /// Resets are accepted, since nothing is ever set: `kafka-reassign-partitions` removes throttles without looking
+    /// for them.
+    private static void checkNothingIsSet(Collection<AlterableConfig> changes) {
+        for (var change : changes) {
+            if (change.configOperation() != OpType.DELETE.id() && !BROKER_THROTTLES.contains(change.name())) {
+                throw Errors.INVALID_REQUEST.exception(change.name()
+                        + ": only the configs of topics can be changed here; a broker reads its own when it starts");
+            }
+        }
+    }
+
+    private void alter(AdminCalls calls, String topic, Collection<AlterableConfig> changes, boolean validateOnly) {
+        var values = new HashMap<String, @Nullable String>();
+        var deleted = new TreeSet<String>();
+        for (var change : changes) {
+            var name = change.name();
+            switch (OpType.forId(change.configOperation())) {
+                case SET -> values.put(name, change.value());
+                case DELETE -> deleted.add(name);
+                case APPEND, SUBTRACT -> values.put(name, list(topic, change));
+                case null -> throw Errors.INVALID_REQUEST.exception(name + ": the operation is unknown");
+            }
+        }
+        if (values.size() + deleted.size() < changes.size()) {
+            throw Errors.INVALID_REQUEST.exception("the request changes a config more than once");
+        }
+        // MirrorMaker deletes all configs that have their default at its source, also those of other versions.
+        var featureLevel = topics.image().featureLevel();
+        deleted.removeIf(name -> !KafkaTopicConfigs.isStored(name, featureLevel));
+        var request = AlterTopicRequest.newBuilder()
+                .setName(topic)
+                .putAllSetConfigs(KafkaTopicConfigs.toSet(values, featureLevel))
+                .setLenientConfigs(true)
+                .addAllDeleteConfigs(deleted)
+                .setValidateOnly(validateOnly)
+                .build();
+        calls.ask(service -> service.alterTopic(request));
+    }
+
+    /// The new value of a list that items are added to or removed from.
+    private String list(String topic, AlterableConfig change) {
+        var name = change.name();
+        var key = KafkaTopicConfigs.find(name)
+                .filter(known -> KafkaTopicConfigs.type(known) == ConfigType.LIST)
+                .orElseThrow(() -> Errors.INVALID_CONFIG.exception(name + ": not a list, so it can only be set"));
+        if (change.value() == null) {
+            throw Errors.INVALID_CONFIG.exception(name + ": the value is missing");
+        }
+        var stored = explicit(topic);
+        var inherited = stored.getOrDefault(TopicConfigs.inherited(name), key.defaultValue());
+        var items = new LinkedHashSet<>(items(stored.getOrDefault(name, inherited)));
+        if (change.configOperation() == OpType.APPEND.id()) {
+            items.addAll(items(change.value()));
+        } else {
+            items.removeAll(items(change.value()));
+        }
+        return String.join(",", items);
+    }
+
+    private static List<String> items(String list) {
+        return Arrays.stream(list.split(","))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+}

@@ -1,0 +1,130 @@
+package io.weirlog.kafka.admin;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.request.TopicLookup;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.Replicas;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Creates topics. Each of a request succeeds or fails by itself.
+final class CreateTopicsHandler {
+    /// Leaves a number to the broker.
+    private static final int BROKER_DEFAULT = -1;
+
+    private final ServedBroker.Entries entries;
+    private final TopicLookup topics;
+    private final NodeConfig.NewTopics defaults;
+
+    CreateTopicsHandler(ServedBroker.Entries entries, TopicLookup topics, NodeConfig.NewTopics defaults) {
+        this.entries = entries;
+        this.topics = topics;
+        this.defaults = defaults;
+    }
+
+    CompletableFuture<Reply> create(CreateTopicsRequestData request, RequestContext context) {
+        var calls = AdminCalls.of(entries, context, request.timeoutMs());
+        var answer = new CreateTopicsResponseData();
+        AdminCalls.each(
+                        request.topics(),
+                        CreatableTopic::name,
+                        topic -> create(calls, topic, request.validateOnly()),
+                        (topic, error) -> new CreatableTopicResult()
+                                .setName(topic.name())
+                                .setErrorCode(error.error().code())
+                                .setErrorMessage(error.message()))
+                .forEach(answer.topics()::add);
+        return Reply.now(answer);
+    }
+
+    private CreatableTopicResult create(AdminCalls calls, CreatableTopic topic, boolean validateOnly) {
+        var replicas = replicas(topic);
+        var live = (int) topics.image().brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .count();
+        var partitions = replicas.isEmpty() ? defaults.partitions() : replicas.size();
+        var factor = replicas.isEmpty()
+                ? defaults.replicationFactor(live)
+                : replicas.getFirst().getBrokerIdsCount();
+        var wanted = new HashMap<String, @Nullable String>();
+        topic.configs().forEach(config -> wanted.put(config.name(), config.value()));
+        var request = CreateTopicRequest.newBuilder()
+                .setName(topic.name())
+                .setPartitions(topic.numPartitions() == BROKER_DEFAULT ? partitions : topic.numPartitions())
+                .setReplicationFactor(topic.replicationFactor() == BROKER_DEFAULT ? factor : topic.replicationFactor())
+                .addAllReplicas(replicas)
+                .putAllConfigs(KafkaTopicConfigs.toSet(wanted, topics.image().featureLevel()))
+                .setLenientConfigs(true)
+                .setValidateOnly(validateOnly)
+                .build();
+        var created = calls.ask(service -> service.createTopic(request)).getTopic();
+        var result = new CreatableTopicResult().setName(topic.name());
+        if (!created.getTopicId().isEmpty()) {
+            result.setTopicId(
+                    ClusterView.uuid(TopicId.fromBytes(created.getTopicId().toByteArray())));
+        }
+        return result.setNumPartitions(request.getPartitions())
+                .setReplicationFactor((short) request.getReplicationFactor())
+                .setConfigs(configs(request));
+    }
+
+    private List<CreatableTopicConfigs> configs(CreateTopicRequest request) {
+        var stored = defaults.stored(
+                request.getConfigsMap(),
+                request.getReplicationFactor(),
+                topics.image().featureLevel());
+        return KafkaTopicConfigs.describe(stored).stream()
+                .map(config -> new CreatableTopicConfigs()
+                        .setName(config.name())
+                        .setValue(config.value())
+                        .setConfigSource(config.configSource())
+                        .setReadOnly(config.readOnly()))
+                .toList();
+    }
+
+    /// The brokers of each partition; empty if the cluster has to place them.
+    private static List<Replicas> replicas(CreatableTopic topic) {
+        if (topic.assignments().isEmpty()) {
+            return List.of();
+        }
+        if (topic.numPartitions() != BROKER_DEFAULT || topic.replicationFactor() != BROKER_DEFAULT) {
+            throw Errors.INVALID_REQUEST.exception("with assigned replicas, the numbers of partitions and replicas must"
+                    + " be -1: they follow from the assignment");
+        }
+        return inOrder(topic.assignments());
+    }
+
+    private static List<Replicas> inOrder(Collection<CreatableReplicaAssignment> assignments) {
+        var byPartition = new TreeMap<Integer, Replicas>();
+        for (var assignment : assignments) {
+            var replicas = Replicas.newBuilder()
+                    .addAllBrokerIds(assignment.brokerIds())
+                    .build();
+            if (replicas.getBrokerIdsCount() == 0 || byPartition.put(assignment.partitionIndex(), replicas) != null) {
+                throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
+                        "partition " + assignment.partitionIndex() + " must have replicas, and be assigned once");
+            }
+        }
+        if (byPartition.firstKey() != 0 || byPartition.lastKey() != byPartition.size() - 1) {
+            throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
+                    "replicas must be assigned to all partitions from 0 on, not to " + byPartition.keySet());
+        }
+        return List.copyOf(byPartition.values());
+    }
+}

@@ -1,0 +1,103 @@
+package io.weirlog.kafka.admin;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.request.TopicLookup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Describes the data directories of this broker and the partitions in them.
+final class DescribeLogDirsHandler {
+    private final TopicLookup topics;
+    private final ReplicaManager partitions;
+
+    DescribeLogDirsHandler(TopicLookup topics, ReplicaManager partitions) {
+        this.topics = topics;
+        this.partitions = partitions;
+    }
+
+    CompletableFuture<Reply> describe(DescribeLogDirsRequestData request, RequestContext context) {
+        Map<Path, Map<String, DescribeLogDirsTopic>> kept = new HashMap<>();
+        wanted(request).forEach(id -> {
+            switch (partitions.view(id).orElseGet(PartitionView.Closed::new)) {
+                case PartitionView.Leading view -> add(id, view.log(), view.highWatermark(), kept);
+                case PartitionView.Following view -> add(id, view.log(), view.highWatermark(), kept);
+                case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> {}
+            }
+        });
+        var answer = new DescribeLogDirsResponseData();
+        partitions.dataDirectories().forEach((directory, problem) -> {
+            var found = kept.getOrDefault(directory, Map.of());
+            answer.results().add(describe(directory, problem).setTopics(List.copyOf(found.values())));
+        });
+        return Reply.now(answer);
+    }
+
+    private Collection<TopicPartition> wanted(DescribeLogDirsRequestData request) {
+        if (request.topics() == null) {
+            return partitions.ids();
+        }
+        var found = new LinkedHashSet<TopicPartition>();
+        for (var wanted : request.topics()) {
+            topics.image()
+                    .topic(wanted.topic())
+                    .ifPresent(topic -> wanted.partitions().stream()
+                            .filter(partition -> topic.partition(partition).isPresent())
+                            .forEach(partition -> found.add(new TopicPartition(topic.id(), partition))));
+        }
+        return found;
+    }
+
+    private void add(
+            TopicPartition id,
+            PartitionLog log,
+            Offset highWatermark,
+            Map<Path, Map<String, DescribeLogDirsTopic>> kept) {
+        topics.image()
+                .topic(id.topicId())
+                .ifPresent(topic -> kept.computeIfAbsent(log.directory().getParent(), _ -> new TreeMap<>())
+                        .computeIfAbsent(topic.name(), name -> new DescribeLogDirsTopic().setName(name))
+                        .partitions()
+                        .add(new DescribeLogDirsPartition()
+                                .setPartitionIndex(id.partition())
+                                .setPartitionSize(log.sizeBytes())
+                                .setOffsetLag(Math.max(
+                                        0,
+                                        highWatermark.value()
+                                                - log.logEndOffset().value()))));
+    }
+
+    private static DescribeLogDirsResult describe(Path directory, Optional<String> problem) {
+        var result = new DescribeLogDirsResult()
+                .setLogDir(directory.toAbsolutePath().normalize().toString());
+        if (problem.isPresent()) {
+            return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+        }
+        try {
+            var disk = Files.getFileStore(directory);
+            return result.setTotalBytes(disk.getTotalSpace()).setUsableBytes(disk.getUsableSpace());
+        } catch (IOException e) {
+            return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+        }
+    }
+}

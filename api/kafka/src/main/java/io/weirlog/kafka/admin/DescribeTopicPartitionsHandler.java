@@ -1,0 +1,94 @@
+package io.weirlog.kafka.admin;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.request.TopicLookup;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Cursor;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
+
+/// Describes topics in pages, ordered by name (KIP-966).
+final class DescribeTopicPartitionsHandler {
+    private static final int PARTITIONS_MAX = 2_000;
+    /// The version of Metadata that has all fields of a partition used here.
+    private static final int METADATA_VERSION = 12;
+
+    private final TopicLookup topics;
+    private final ClusterView cluster;
+
+    DescribeTopicPartitionsHandler(TopicLookup topics, ClusterView cluster) {
+        this.topics = topics;
+        this.cluster = cluster;
+    }
+
+    CompletableFuture<Reply> describe(DescribeTopicPartitionsRequestData request, RequestContext context) {
+        var named = request.topics().stream()
+                .map(topic -> new TopicLookup.Named(topic.name(), ByteString.EMPTY, OptionalInt.empty()))
+                .toList();
+        return topics.onceKnown(named).thenApply(_ -> Reply.of(page(request)));
+    }
+
+    private DescribeTopicPartitionsResponseData page(DescribeTopicPartitionsRequestData request) {
+        var image = topics.image();
+        var cursor = request.cursor();
+        var from = cursor == null ? "" : cursor.topicName();
+        var all = request.topics().isEmpty()
+                ? image.topics().stream().map(TopicImage::name)
+                : request.topics().stream().map(TopicRequest::name).distinct().sorted();
+        var answer = new DescribeTopicPartitionsResponseData();
+        var left = Math.clamp(request.responsePartitionLimit(), 1, PARTITIONS_MAX);
+        for (var name : all.filter(name -> name.compareTo(from) >= 0).toList()) {
+            var found = image.topic(name).map(TopicImage::partitions).orElseGet(List::of);
+            var first = cursor != null && name.equals(from) ? Math.clamp(cursor.partitionIndex(), 0, found.size()) : 0;
+            var end = Math.min(found.size(), first + left);
+            if (left > 0 || found.isEmpty()) {
+                answer.topics().add(describe(image, name, found.subList(first, end)));
+                left -= end - first;
+            }
+            if (end < found.size()) {
+                return answer.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(end));
+            }
+        }
+        return answer;
+    }
+
+    private DescribeTopicPartitionsResponseTopic describe(
+            MetadataImage image, String name, List<PartitionImage> partitions) {
+        var topic = new DescribeTopicPartitionsResponseTopic().setName(name);
+        image.topic(name)
+                .ifPresentOrElse(
+                        found -> topic.setTopicId(ClusterView.uuid(found.id()))
+                                .setIsInternal(InternalTopics.isInternal(name, image.featureLevel()))
+                                .setPartitions(partitions.stream()
+                                        .map(partition -> describe(image, partition))
+                                        .toList()),
+                        () -> topic.setErrorCode(ClusterView.unknown(name).code()));
+        return topic;
+    }
+
+    private DescribeTopicPartitionsResponsePartition describe(MetadataImage image, PartitionImage partition) {
+        var known = cluster.partition(image, partition, METADATA_VERSION);
+        return new DescribeTopicPartitionsResponsePartition()
+                .setErrorCode(known.errorCode())
+                .setPartitionIndex(known.partitionIndex())
+                .setLeaderId(known.leaderId())
+                .setLeaderEpoch(known.leaderEpoch())
+                .setReplicaNodes(known.replicaNodes())
+                .setIsrNodes(known.isrNodes())
+                .setEligibleLeaderReplicas(ClusterView.ids(partition.eligibleLeaderReplicas()))
+                .setLastKnownElr(List.of())
+                .setOfflineReplicas(known.offlineReplicas());
+    }
+}

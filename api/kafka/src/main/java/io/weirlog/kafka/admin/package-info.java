@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.kafka.admin;
+
+import org.jspecify.annotations.NullMarked;

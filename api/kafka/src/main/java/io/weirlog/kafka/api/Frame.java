@@ -1,0 +1,52 @@
+package io.weirlog.kafka.api;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.util.AbstractReferenceCounted;
+import io.netty.util.ReferenceCounted;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// The bytes of one request, without their length. What a handler keeps of them holds them all: the memory is given
+/// back when the last user has released the frame.
+public final class Frame extends AbstractReferenceCounted {
+    private final ByteBuf bytes;
+    private final Runnable leave;
+    private final AtomicBoolean needed = new AtomicBoolean(true);
+
+    /// @param bytes taken over
+    /// @param leave gives back what was taken of the memory for requests
+    public Frame(ByteBuf bytes, Runnable leave) {
+        this.bytes = bytes;
+        this.leave = leave;
+    }
+
+    /// A view of all bytes, which may be written to.
+    public ByteBuffer buffer() {
+        return bytes.nioBuffer();
+    }
+
+    /// The number of bytes.
+    public int length() {
+        return bytes.readableBytes();
+    }
+
+    /// Releases the connection's own reference, once: when the request is answered, or earlier if the answer may take
+    /// long and the request has been read completely.
+    public void letGo() {
+        if (needed.compareAndSet(true, false)) {
+            release();
+        }
+    }
+
+    @Override
+    protected void deallocate() {
+        bytes.release();
+        leave.run();
+    }
+
+    @Override
+    public ReferenceCounted touch(Object hint) {
+        bytes.touch(hint);
+        return this;
+    }
+}

@@ -1,0 +1,65 @@
+package io.weirlog.kafka.api;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.request.TopicLookup;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The partitions that clients name, as this broker knows them.
+public final class PartitionLookup {
+    private final TopicLookup topics;
+    private final ReplicaManager partitions;
+
+    public PartitionLookup(TopicLookup topics, ReplicaManager partitions) {
+        this.topics = topics;
+        this.partitions = partitions;
+    }
+
+    /// @param id zero if the request gives the name
+    /// @param name empty if it gives the id
+    public RequestedTopic topic(Uuid id, String name) {
+        var image = topics.image();
+        return new RequestedTopic(id, id.equals(Uuid.ZERO_UUID) ? image.topic(name) : image.topic(ClusterView.id(id)));
+    }
+
+    /// Empty if there is no such topic, or no such partition of it.
+    public Optional<TopicPartition> find(String topic, int partition) {
+        return topic(Uuid.ZERO_UUID, topic).partition(partition);
+    }
+
+    public PartitionView view(TopicPartition id) {
+        return partitions.view(id).orElseGet(PartitionView.Closed::new);
+    }
+
+    /// Whether the offset lies before the segment that is being written.
+    public boolean isInOlderSegment(TopicPartition id, long offset) {
+        return switch (view(id)) {
+            case PartitionView.Leading leading ->
+                offset < leading.log().activeSegmentStart().value();
+            case PartitionView.Following following ->
+                offset < following.log().activeSegmentStart().value();
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> false;
+        };
+    }
+
+    /// What is wrong if a client and this broker know different leader epochs of the partition (KIP-320): one of
+    /// them is behind.
+    ///
+    /// @param clientEpoch negative if the client does not say
+    public Errors epochError(TopicPartition id, int clientEpoch) {
+        var own = switch (view(id)) {
+            case PartitionView.Leading leading -> Optional.of(leading.epoch());
+            case PartitionView.Following following -> Optional.of(following.epoch());
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ ->
+                Optional.<LeaderEpoch>empty();
+        };
+        if (clientEpoch < 0 || own.isEmpty() || own.get().value() == clientEpoch) {
+            return Errors.NONE;
+        }
+        return clientEpoch < own.get().value() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+    }
+}

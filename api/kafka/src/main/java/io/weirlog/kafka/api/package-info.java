@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.kafka.api;
+
+import org.jspecify.annotations.NullMarked;

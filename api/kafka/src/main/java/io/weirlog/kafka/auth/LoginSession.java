@@ -1,0 +1,222 @@
+package io.weirlog.kafka.auth;
+
+import io.weirlog.kafka.auth.SaslExchange.MalformedLoginException;
+import io.weirlog.kafka.auth.SaslExchange.Proof;
+import io.weirlog.kafka.network.FrameReader;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.LoginRefused;
+import io.weirlog.server.security.Logins;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// Who the client of one connection is.
+///
+/// ```
+/// idle --handshake--> exchanging --proof--> idle, known --handshake (KIP-368)--> exchanging …
+/// ```
+///
+/// Only the connection's thread asks who the client is. The thread of a login tells it, and no other request is
+/// answered meanwhile.
+public final class LoginSession {
+    /// Clients log in as soon as they are connected.
+    private static final long LOGIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /// Served to everybody.
+    public static final Set<ApiKeys> BEFORE_LOGIN =
+            Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+
+    private final Terms terms;
+    private final boolean tls;
+    private final long beganNanos;
+    private ClientIdentity client;
+    /// Why the client's certificate stands for no user. Reported only if the client does not log in otherwise.
+    private Optional<LoginRefused> certificateRefusal = Optional.empty();
+
+    private volatile State state = new State.Idle();
+    /// Replaced by logins, and by checks of them.
+    private final AtomicReference<Optional<Known>> known = new AtomicReference<>(Optional.empty());
+
+    /// How clients of a port are let in.
+    ///
+    /// @param access the newest that this broker knows
+    public record Terms(Logins logins, AuthMode mode, Supplier<AccessImage> access, ReplicationClock clock) {}
+
+    /// What the next bytes of the client are.
+    public sealed interface State {
+        /// Requests, though it may have to log in before most of them.
+        record Idle() implements State {}
+
+        /// Messages of a mechanism.
+        ///
+        /// @param bare whether they come without the header of a request, as behind version 0 of the handshake
+        /// @param access from before the proof: a password that changes meanwhile is noticed
+        record Exchanging(SaslExchange exchange, boolean bare, AccessImage access) implements State {}
+    }
+
+    /// @param expiresNanos empty: it is known as long as the connection lasts
+    /// @param access in which the proof held
+    private record Known(Proof proof, Optional<Long> expiresNanos, AccessImage access) {
+        Principal.User user() {
+            return proof.login().user();
+        }
+    }
+
+    /// @param client what is known of the connection so far
+    public LoginSession(Terms terms, boolean tls, ClientIdentity client) {
+        this.terms = terms;
+        this.tls = tls;
+        this.client = client;
+        this.beganNanos = terms.clock().nanoTime();
+    }
+
+    public boolean tls() {
+        return tls;
+    }
+
+    public ClientIdentity client() {
+        return client;
+    }
+
+    /// The client as it is known now.
+    ///
+    /// @param clientId what it calls itself in a request
+    public ClientIdentity client(String clientId) {
+        var login = known.get();
+        if (login.isPresent() && !client.principal().equals(login.get().user())) {
+            client = client.provedToBe(login.get().user().name());
+        }
+        client = client.named(clientId);
+        return client;
+    }
+
+    /// TLS has begun: a certificate may stand for a user. One that does not proves nothing, and its client can still
+    /// log in.
+    public void secured(SSLSession session) {
+        var proved = client.provedBy(session);
+        if (terms.mode() == AuthMode.OFF) {
+            client = proved;
+            return;
+        }
+        try {
+            client = terms.logins().recognize(proved);
+        } catch (LoginRefused refused) {
+            certificateRefusal = Optional.of(refused);
+            client = proved.unproved();
+        }
+    }
+
+    /// @param guard records a missing login, and a refused certificate
+    /// @throws InvalidRequestException if the client has to log in before it asks for this
+    public void admit(ApiKeys api, Guard guard) {
+        if (terms.mode() != AuthMode.ON || BEFORE_LOGIN.contains(api)) {
+            return;
+        }
+        if (isNobody()) {
+            guard.missingLogin(client);
+            certificateRefusal.ifPresent(refused -> guard.refused(client, refused));
+            var why = certificateRefusal
+                    .map(refused -> String.valueOf(refused.getMessage()))
+                    .orElse("auth.mode is on, so clients need a security.protocol with SASL");
+            throw new InvalidRequestException("it asks for " + api.name + " and has not logged in: " + why);
+        }
+        checkStillHolds();
+    }
+
+    /// For a request that has waited since it was admitted. Any thread.
+    ///
+    /// @return why the login does not count any more; empty if it does
+    public Optional<String> lapse() {
+        if (terms.mode() != AuthMode.ON) {
+            return Optional.empty();
+        }
+        try {
+            checkStillHolds();
+            return Optional.empty();
+        } catch (InvalidRequestException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void checkStillHolds() {
+        var before = known.get();
+        if (before.isEmpty()) {
+            return; // A certificate holds as long as the connection.
+        }
+        var login = before.get();
+        if (login.expiresNanos()
+                .filter(end -> terms.clock().nanoTime() - end >= 0)
+                .isPresent()) {
+            throw new InvalidRequestException("its login has expired, and it has not logged in again");
+        }
+        var access = terms.access().get();
+        if (access == login.access()) {
+            return; // As with almost all requests.
+        }
+        var basis = login.proof().basis();
+        if (!basis.apply(access).equals(basis.apply(login.access()))) {
+            throw new InvalidRequestException("its password was changed, or its token revoked");
+        }
+        known.compareAndSet(before, Optional.of(new Known(login.proof(), login.expiresNanos(), access)));
+    }
+
+    private boolean isNobody() {
+        return known.get().isEmpty() && !(client.principal() instanceof Principal.User);
+    }
+
+    public FrameReader.Expected expected() {
+        if (awaitsBareMessage()) {
+            return FrameReader.Expected.BARE_MESSAGE;
+        }
+        return terms.mode() == AuthMode.ON && isNobody()
+                ? FrameReader.Expected.REQUEST_BEFORE_LOGIN
+                : FrameReader.Expected.REQUEST;
+    }
+
+    /// Whether the next message has no header.
+    public boolean awaitsBareMessage() {
+        return state instanceof State.Exchanging exchanging && exchanging.bare();
+    }
+
+    /// Whether the client should have logged in by now.
+    public boolean isLate() {
+        return terms.mode() == AuthMode.ON && isNobody() && terms.clock().nanoTime() - beganNanos > LOGIN_NANOS_MAX;
+    }
+
+    public void begin(SaslMechanism mechanism, boolean bare) {
+        state = new State.Exchanging(
+                mechanism.begin(terms.logins()), bare, terms.access().get());
+    }
+
+    /// The login that is under way.
+    public Optional<State.Exchanging> underWay() {
+        return state instanceof State.Exchanging exchanging ? Optional.of(exchanging) : Optional.empty();
+    }
+
+    /// The client has proved who it is.
+    ///
+    /// @param underWay by which it did
+    /// @return for how many milliseconds that counts; 0: as long as the connection lasts
+    public long proved(State.Exchanging underWay, Proof proof) {
+        var login = proof.login();
+        if (known.get().filter(before -> !before.user().equals(login.user())).isPresent()) {
+            throw new MalformedLoginException("a connection stays with the user that it began with");
+        }
+        var clock = terms.clock();
+        var lifetimeMillis = login.expiresAt().map(end -> Math.max(1, end.toEpochMilli() - clock.wallMillis()));
+        var expiresNanos = lifetimeMillis.map(millis -> clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+        known.set(Optional.of(new Known(proof, expiresNanos, underWay.access())));
+        state = new State.Idle();
+        return lifetimeMillis.orElse(0L);
+    }
+}

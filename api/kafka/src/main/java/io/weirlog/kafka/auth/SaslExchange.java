@@ -1,0 +1,72 @@
+package io.weirlog.kafka.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.server.security.LoginRefused;
+import io.weirlog.server.security.Logins;
+import io.weirlog.server.security.Logins.Login;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// One login under way: the messages of a client in, those of the broker out.
+@FunctionalInterface
+public interface SaslExchange {
+    /// @param message of the client, of any content
+    /// @throws MalformedLoginException if the mechanism has no such message
+    Step answer(byte[] message) throws LoginRefused;
+
+    /// @param message for the client
+    /// @param proof there once the client has proved who it is
+    record Step(ByteString message, Optional<Proof> proof) {}
+
+    /// Why a client is known.
+    ///
+    /// @param basis finds its password or token in the metadata: the proof holds for as long as that is the same
+    record Proof(Login login, Function<AccessImage, Optional<?>> basis) {
+        static Proof byPassword(Login login) {
+            return new Proof(login, access -> access.user(login.user().name()));
+        }
+
+        /// A token that is not in the metadata was given out for a password, or by another issuer.
+        static Proof byToken(Login login, String token) {
+            var id = AccessToken.idOf(sha256(token));
+            return new Proof(login, access -> {
+                var known = access.token(id);
+                return known.isPresent() ? known : access.user(login.user().name());
+            });
+        }
+
+        private static byte[] sha256(String text) {
+            try {
+                return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every Java has SHA-256", e);
+            }
+        }
+    }
+
+    static Step done(Proof proof) {
+        return new Step(ByteString.EMPTY, Optional.of(proof));
+    }
+
+    static SaslExchange scram(Logins.ScramExchange exchange) {
+        return message -> {
+            var answer = exchange.answer(message);
+            return new Step(ByteString.copyFrom(answer), exchange.done().map(Proof::byPassword));
+        };
+    }
+
+    /// A client sent something that its mechanism does not have.
+    final class MalformedLoginException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        MalformedLoginException(String message) {
+            super(message, null, false, false);
+        }
+    }
+}

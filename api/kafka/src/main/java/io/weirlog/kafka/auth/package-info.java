@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.kafka.auth;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,205 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.server.group.core.GroupId;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.group.core.InstanceId;
+import io.weirlog.server.group.core.MemberId;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Translates the heartbeats of members whose coordinator assigns the partitions (KIP-848). The coordinator treats them
+/// like gRPC members, so one group can have both.
+final class ConsumerGroupHeartbeatHandler {
+    private static final int JOINS = 0;
+    private static final int LEAVES = -1;
+    /// A static member stops, and expects to come back.
+    private static final int PAUSES = -2;
+
+    private final GroupCalls groups;
+    private final ConsumerMembers members;
+
+    ConsumerGroupHeartbeatHandler(GroupCalls groups, ConsumerMembers members) {
+        this.groups = groups;
+        this.members = members;
+    }
+
+    CompletableFuture<Reply> heartbeat(ConsumerGroupHeartbeatRequestData request, RequestContext context) {
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(asked -> answer(asked, context))
+                .exceptionally(failure -> {
+                    var error = GroupErrors.of(failure, Errors.FENCED_MEMBER_EPOCH);
+                    return new ConsumerGroupHeartbeatResponseData()
+                            .setErrorCode(Errors.forException(error).code())
+                            .setErrorMessage(error.getMessage());
+                })
+                .thenApply(Reply::of);
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> answer(
+            ConsumerGroupHeartbeatRequestData request, RequestContext context) {
+        if (request.memberEpoch() == JOINS) {
+            return join(request, context);
+        }
+        var group = new GroupId(request.groupId());
+        var member = new MemberId(request.memberId());
+        return known(group, member, request).thenCompose(known -> switch (request.memberEpoch()) {
+            case LEAVES -> leave(group, member, known.epoch());
+            case PAUSES -> pause(group, member, known);
+            default -> stay(group, member, known, request, context);
+        });
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> join(
+            ConsumerGroupHeartbeatRequestData request, RequestContext context) {
+        var owned = request.topicPartitions();
+        if (owned != null && !owned.isEmpty()) {
+            throw Errors.INVALID_REQUEST.exception("who joins cannot own partitions");
+        }
+        var group = new GroupId(request.groupId());
+        var member =
+                new MemberId(request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId());
+        var terms = ConsumerOptions.first(request, context.client());
+        return groups.from(context)
+                .ask(new GroupRequest.Join(group, member, terms))
+                .thenApply(reply -> {
+                    var joined = (GroupReply.Membership) reply;
+                    members.joined(group, member, ConsumerMember.after(terms, new TreeSet<>(), joined));
+                    return told(joined, true);
+                });
+    }
+
+    /// The member as this broker knows it, or as the group describes it if the coordinator has just moved here.
+    private CompletableFuture<ConsumerMember> known(
+            GroupId group, MemberId member, ConsumerGroupHeartbeatRequestData request) {
+        var known = members.findIn(request.memberEpoch(), group, member);
+        if (known.isPresent()) {
+            return CompletableFuture.completedFuture(known.get());
+        }
+        var instance = Optional.ofNullable(request.instanceId()).map(InstanceId::new);
+        return groups.ask(new GroupRequest.DescribeGroup(group)).handle((reply, failure) -> {
+            if (failure != null && !(GroupErrors.of(failure) instanceof GroupIdNotFoundException)) {
+                throw GroupErrors.of(failure);
+            }
+            var all = failure == null
+                    ? ((GroupReply.Described) reply).group().members()
+                    : List.<GroupReply.MemberDescription>of();
+            return all.stream()
+                    .filter(one -> one.member().equals(member))
+                    .findFirst()
+                    .map(ConsumerMember::of)
+                    .orElseThrow(() -> stranger(all, instance));
+        });
+    }
+
+    /// A member that is unknown joins again. One that was replaced must not: two processes with the same instance id
+    /// would fence each other for ever.
+    private static RuntimeException stranger(
+            Collection<GroupReply.MemberDescription> members, Optional<InstanceId> instance) {
+        var isReplaced = instance.isPresent()
+                && members.stream().anyMatch(one -> one.terms().instance().equals(instance));
+        return isReplaced
+                ? Errors.FENCED_INSTANCE_ID.exception("another process has joined under the same instance id")
+                : Errors.UNKNOWN_MEMBER_ID.exception("the group has no such member: join again");
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> stay(
+            GroupId group,
+            MemberId member,
+            ConsumerMember known,
+            ConsumerGroupHeartbeatRequestData request,
+            RequestContext context) {
+        var epoch = request.memberEpoch();
+        if (epoch < 0) {
+            throw Errors.INVALID_REQUEST.exception("there is no member epoch " + epoch);
+        }
+        var terms = ConsumerOptions.changed(known.terms(), request);
+        var held = known.held(
+                epoch, Optional.ofNullable(request.topicPartitions()).map(ConsumerGroupHeartbeatHandler::partitions));
+        var heartbeat = new GroupRequest.Heartbeat(
+                group,
+                member,
+                epoch,
+                terms.instance(),
+                Optional.of(terms).filter(now -> !now.equals(known.terms())),
+                held,
+                0);
+        return groups.from(context).ask(heartbeat).thenApply(reply -> {
+            var now = (GroupReply.Membership) reply;
+            members.answered(group, member, ConsumerMember.after(terms, held, now));
+            // A member that sends its subscription again may have missed an answer.
+            return told(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
+        });
+    }
+
+    private static NavigableSet<TopicPartition> partitions(
+            List<ConsumerGroupHeartbeatRequestData.TopicPartitions> owned) {
+        var all = new TreeSet<TopicPartition>();
+        for (var topic : owned) {
+            var id = ClusterView.id(topic.topicId());
+            topic.partitions().stream()
+                    .filter(number -> number >= 0)
+                    .forEach(number -> all.add(new TopicPartition(id, number)));
+        }
+        return all;
+    }
+
+    private static ConsumerGroupHeartbeatResponseData told(GroupReply.Membership member, boolean withAssignment) {
+        var answer = new ConsumerGroupHeartbeatResponseData()
+                .setMemberId(member.member().value())
+                .setMemberEpoch(member.epoch())
+                .setHeartbeatIntervalMs(member.heartbeatMillis());
+        return withAssignment ? answer.setAssignment(assignment(member.assigned())) : answer;
+    }
+
+    private static Assignment assignment(Collection<TopicPartition> partitions) {
+        var byTopic = new TreeMap<TopicId, TopicPartitions>();
+        partitions.forEach(id -> byTopic.computeIfAbsent(
+                        id.topicId(), topic -> new TopicPartitions().setTopicId(ClusterView.uuid(topic)))
+                .partitions()
+                .add(id.partition()));
+        return new Assignment().setTopicPartitions(List.copyOf(byTopic.values()));
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> leave(GroupId group, MemberId member, int epoch) {
+        return groups.ask(new GroupRequest.Leave(group, member, epoch)).thenApply(_ -> {
+            members.left(group, member);
+            return gone(member, LEAVES);
+        });
+    }
+
+    /// The member holds no partitions any more, which acknowledges pending revocations. Its assignment is kept for the
+    /// next process until the session times out.
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> pause(
+            GroupId group, MemberId member, ConsumerMember known) {
+        var last = new GroupRequest.Heartbeat(
+                group, member, known.epoch(), known.terms().instance(), Optional.empty(), new TreeSet<>(), 0);
+        return groups.ask(last).thenApply(_ -> {
+            members.left(group, member);
+            return gone(member, PAUSES);
+        });
+    }
+
+    private static ConsumerGroupHeartbeatResponseData gone(MemberId member, int epoch) {
+        return new ConsumerGroupHeartbeatResponseData()
+                .setMemberId(member.value())
+                .setMemberEpoch(epoch);
+    }
+}

@@ -1,0 +1,57 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.MemberTerms;
+import java.util.Collections;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// The last known state of a member whose coordinator assigns (KIP-848). Such a member sends only what has changed
+/// since its last heartbeat, but the group expects to hear all of it each time.
+///
+/// It also reports only once that it has given up a partition. The coordinator may have begun a new epoch by then, and
+/// ignores the report. `held` keeps it, so that the next heartbeat repeats it.
+///
+/// @param epoch of the last answer
+/// @param assigned in that epoch
+/// @param held an upper bound of the partitions that the member holds: those it reported last, and all assigned since
+record ConsumerMember(
+        MemberTerms terms, int epoch, NavigableSet<TopicPartition> assigned, NavigableSet<TopicPartition> held) {
+
+    /// From the group's description: revoked partitions count as held until the member reports otherwise.
+    static ConsumerMember of(GroupReply.MemberDescription member) {
+        var current = member.current();
+        var assigned = current.assigned().navigableKeySet();
+        return new ConsumerMember(
+                member.terms(),
+                current.epoch(),
+                assigned,
+                union(assigned, current.revoking().navigableKeySet()));
+    }
+
+    /// An upper bound of what the member holds when it sends a heartbeat.
+    ///
+    /// @param inEpoch the epoch in the heartbeat
+    /// @param told the partitions in the heartbeat; empty if they have not changed
+    NavigableSet<TopicPartition> held(int inEpoch, Optional<NavigableSet<TopicPartition>> told) {
+        // The member may still add what it was assigned. A report from an older epoch says nothing about the newest
+        // assignment.
+        return inEpoch == epoch && told.isPresent() ? union(told.get(), assigned) : held;
+    }
+
+    static ConsumerMember after(MemberTerms terms, NavigableSet<TopicPartition> held, GroupReply.Membership answer) {
+        return new ConsumerMember(terms, answer.epoch(), answer.assigned(), union(held, answer.assigned()));
+    }
+
+    private static NavigableSet<TopicPartition> union(
+            NavigableSet<TopicPartition> some, NavigableSet<TopicPartition> others) {
+        if (some.containsAll(others)) {
+            return some;
+        }
+        var all = new TreeSet<>(some);
+        all.addAll(others);
+        return Collections.unmodifiableNavigableSet(all);
+    }
+}

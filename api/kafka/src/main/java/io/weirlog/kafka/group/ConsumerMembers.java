@@ -1,0 +1,46 @@
+package io.weirlog.kafka.group;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.weirlog.server.group.core.GroupConfig;
+import io.weirlog.server.group.core.GroupId;
+import io.weirlog.server.group.core.MemberId;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Members whose coordinator assigns (KIP-848) and that send their heartbeats to this broker. Thread-safe.
+final class ConsumerMembers {
+    /// The coordinator removes silent members earlier.
+    private static final Duration KEPT = Duration.ofMillis(2L * GroupConfig.SESSION_MILLIS_DEFAULT);
+
+    private final Cache<Key, ConsumerMember> members =
+            CacheBuilder.newBuilder().expireAfterWrite(KEPT).build();
+
+    private record Key(GroupId group, MemberId member) {}
+
+    Optional<ConsumerMember> find(GroupId group, MemberId member) {
+        return Optional.ofNullable(members.getIfPresent(new Key(group, member)));
+    }
+
+    /// The member, unless it may have gone on at another coordinator since: it names a later epoch than is known here,
+    /// or none since it leaves.
+    Optional<ConsumerMember> findIn(int epoch, GroupId group, MemberId member) {
+        return find(group, member).filter(known -> epoch >= 0 && known.epoch() >= epoch);
+    }
+
+    /// Replaces what was known of an earlier life of the member: its epochs may have been higher, if the group was
+    /// deleted meanwhile.
+    void joined(GroupId group, MemberId member, ConsumerMember now) {
+        members.put(new Key(group, member), now);
+    }
+
+    /// Keeps the newest epoch, since answers to repeated requests may arrive in any order.
+    void answered(GroupId group, MemberId member, ConsumerMember now) {
+        members.asMap()
+                .merge(new Key(group, member), now, (known, other) -> known.epoch() > other.epoch() ? known : other);
+    }
+
+    void left(GroupId group, MemberId member) {
+        members.invalidate(new Key(group, member));
+    }
+}

@@ -1,0 +1,72 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.server.group.core.AssignorKind;
+import io.weirlog.server.group.core.GroupConfig;
+import io.weirlog.server.group.core.InstanceId;
+import io.weirlog.server.group.core.MemberTerms;
+import io.weirlog.server.group.core.Subscription;
+import io.weirlog.server.request.ClientIdentity;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Reads the terms of a member whose coordinator assigns (KIP-848). It sends all of them when it joins, and later only
+/// those that have changed.
+final class ConsumerOptions {
+    /// A pattern that matches no topic. Clients that match patterns themselves may find none, and subscribe to nothing.
+    private static final String NOTHING = "";
+
+    private ConsumerOptions() {}
+
+    static MemberTerms first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client) {
+        if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
+            throw Errors.INVALID_REQUEST.exception("who joins must say what it subscribes to");
+        }
+        var nothing = new MemberTerms(
+                Optional.ofNullable(request.instanceId()).map(InstanceId::new),
+                client.clientId()
+                        .substring(0, Math.min(client.clientId().length(), GroupConfig.ID_CHARS_MAX))
+                        .strip(),
+                "",
+                new Subscription(List.of(), Optional.of(NOTHING)),
+                GroupConfig.SESSION_MILLIS_DEFAULT,
+                GroupConfig.REBALANCE_MILLIS_DEFAULT,
+                AssignorKind.STICKY);
+        return changed(nothing, request);
+    }
+
+    static MemberTerms changed(MemberTerms before, ConsumerGroupHeartbeatRequestData request) {
+        return new MemberTerms(
+                before.instance(),
+                before.clientId(),
+                Objects.requireNonNullElse(request.rackId(), before.rack()),
+                subscription(before.subscription(), request),
+                before.sessionMillis(),
+                request.rebalanceTimeoutMs() < 0
+                        ? before.rebalanceMillis()
+                        : Math.clamp(request.rebalanceTimeoutMs(), 1, GroupConfig.DEFAULT.rebalanceMillisMax()),
+                Optional.ofNullable(request.serverAssignor())
+                        .map(ConsumerOptions::assignor)
+                        .orElse(before.assignor()));
+    }
+
+    private static Subscription subscription(Subscription before, ConsumerGroupHeartbeatRequestData request) {
+        var topics = Objects.requireNonNullElse(request.subscribedTopicNames(), before.topics());
+        var pattern = Optional.ofNullable(request.subscribedTopicRegex())
+                .or(before::pattern)
+                .filter(text -> !text.equals(NOTHING));
+        return new Subscription(topics, topics.isEmpty() ? pattern.or(() -> Optional.of(NOTHING)) : pattern);
+    }
+
+    private static AssignorKind assignor(String name) {
+        return switch (name) {
+            case "uniform" -> AssignorKind.STICKY;
+            case "range" -> AssignorKind.RANGE;
+            default ->
+                throw Errors.UNSUPPORTED_ASSIGNOR.exception(
+                        "there is no assignor '" + name + "': choose uniform or range");
+        };
+    }
+}

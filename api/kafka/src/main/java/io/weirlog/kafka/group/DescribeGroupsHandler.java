@@ -1,0 +1,133 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.group.core.ClassicReply;
+import io.weirlog.server.group.core.GroupId;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.GroupReply.GroupDescription;
+import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.group.core.InstanceId;
+import io.weirlog.server.request.TopicLookup;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Describes groups with DescribeGroups. Older tools know no other request: for them, a group whose coordinator assigns
+/// looks like a classic one.
+final class DescribeGroupsHandler {
+    /// From this version on the answer has an error for an unknown group. Before, it is a group in the state Dead.
+    private static final int NOT_FOUND_SINCE = 6;
+
+    private final TopicLookup topics;
+    private final GroupCalls groups;
+
+    DescribeGroupsHandler(TopicLookup topics, GroupCalls groups) {
+        this.topics = topics;
+        this.groups = groups;
+    }
+
+    CompletableFuture<Reply> describe(DescribeGroupsRequestData request, RequestContext context) {
+        var found = request.groups().stream()
+                .map(group -> describe(group, context.version()))
+                .toList();
+        return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> Reply.of(new DescribeGroupsResponseData()
+                        .setGroups(found.stream().map(CompletableFuture::join).toList())));
+    }
+
+    private CompletableFuture<DescribedGroup> describe(String group, short version) {
+        return groups.ask(new GroupRequest.DescribeGroup(new GroupId(group)))
+                .handle((reply, failure) -> (failure == null
+                                ? described(((GroupReply.Described) reply).group())
+                                : undescribed(GroupErrors.of(failure), version))
+                        .setGroupId(group));
+    }
+
+    private static DescribedGroup undescribed(ApiException failure, short version) {
+        if (version >= NOT_FOUND_SINCE) {
+            return new DescribedGroup()
+                    .setGroupState(failure instanceof GroupIdNotFoundException ? GroupState.DEAD.toString() : "")
+                    .setErrorCode(Errors.forException(failure).code())
+                    .setErrorMessage(failure.getMessage());
+        }
+        return failure instanceof GroupIdNotFoundException
+                ? new DescribedGroup().setGroupState(GroupState.DEAD.toString())
+                : new DescribedGroup().setErrorCode(Errors.forException(failure).code());
+    }
+
+    private DescribedGroup described(GroupDescription group) {
+        var summary = group.summary();
+        var state = GroupListings.state(summary);
+        var described = new DescribedGroup().setProtocolType(GroupListings.protocolType(summary));
+        if (!GroupListings.hasConsumers(summary)) {
+            return described
+                    .setGroupState(state.toString())
+                    .setProtocolData(summary.classic()
+                            .map(ClassicReply.Summary::protocol)
+                            .orElse(""))
+                    .setMembers(group.classicMembers().stream()
+                            .map(DescribeGroupsHandler::member)
+                            .toList());
+        }
+        var image = topics.image();
+        return described
+                .setGroupState((state == GroupState.RECONCILING ? GroupState.COMPLETING_REBALANCE : state).toString())
+                .setProtocolData(
+                        ConsumerGroupDescribeHandler.assignor(group.meta().assignor()))
+                .setMembers(group.members().stream()
+                        .map(member -> member(member, image))
+                        .toList());
+    }
+
+    private static DescribedGroupMember member(ClassicReply.MemberDescription member) {
+        var terms = member.terms();
+        return new DescribedGroupMember()
+                .setMemberId(member.member().value())
+                .setGroupInstanceId(terms.instance().map(InstanceId::value).orElse(null))
+                .setClientId(terms.clientId())
+                .setClientHost(terms.clientHost().isEmpty() ? "" : "/" + terms.clientHost())
+                .setMemberMetadata(member.metadata().toArray())
+                .setMemberAssignment(member.assignment().toArray());
+    }
+
+    private static DescribedGroupMember member(GroupReply.MemberDescription member, MetadataImage image) {
+        var terms = member.terms();
+        var subscription = new Subscription(terms.subscription().topics());
+        var assignment = new Assignment(named(member.current().assigned().keySet(), image));
+        return new DescribedGroupMember()
+                .setMemberId(member.member().value())
+                .setGroupInstanceId(terms.instance().map(InstanceId::value).orElse(null))
+                .setClientId(terms.clientId())
+                .setMemberMetadata(bytes(ConsumerProtocol.serializeSubscription(subscription)))
+                .setMemberAssignment(bytes(ConsumerProtocol.serializeAssignment(assignment)));
+    }
+
+    private static List<org.apache.kafka.common.TopicPartition> named(
+            Collection<TopicPartition> partitions, MetadataImage image) {
+        return partitions.stream()
+                .flatMap(id -> image.topic(id.topicId()).stream()
+                        .map(topic -> new org.apache.kafka.common.TopicPartition(topic.name(), id.partition())))
+                .toList();
+    }
+
+    private static byte[] bytes(ByteBuffer buffer) {
+        var bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return bytes;
+    }
+}

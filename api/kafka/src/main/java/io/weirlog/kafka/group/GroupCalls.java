@@ -1,0 +1,96 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.coordinator.Answer;
+import io.weirlog.server.coordinator.MemoryShares;
+import io.weirlog.server.group.LocalGroups;
+import io.weirlog.server.group.core.Caller;
+import io.weirlog.server.group.core.ClassicRequest;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.request.TopicLookup;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Sends requests to the coordinators on this broker. Clients find their coordinator themselves, so nothing is passed
+/// on to other brokers. A refusal fails the future with one of Kafka's errors.
+public final class GroupCalls {
+    /// Shorter than the request timeouts of clients.
+    private static final long ANSWER_MILLIS_MAX = 10_000;
+
+    private final LocalGroups groups;
+    private final TopicLookup topics;
+    private final Executor executor;
+    private final String user;
+
+    /// For requests that cannot make a group grow; see [#from].
+    ///
+    /// @param executor builds the responses, off the coordinators' threads
+    public GroupCalls(LocalGroups groups, TopicLookup topics, Executor executor) {
+        this(groups, topics, executor, MemoryShares.UNKNOWN_USER);
+    }
+
+    private GroupCalls(LocalGroups groups, TopicLookup topics, Executor executor, String user) {
+        this.groups = groups;
+        this.topics = topics;
+        this.executor = executor;
+        this.user = user;
+    }
+
+    /// The same calls, with the client's user charged for the memory that they take.
+    public GroupCalls from(RequestContext context) {
+        return new GroupCalls(groups, topics, executor, context.client().principalName());
+    }
+
+    public CompletableFuture<GroupReply> ask(GroupRequest request) {
+        return reply(send(request), ANSWER_MILLIS_MAX);
+    }
+
+    private CompletableFuture<Answer<GroupReply>> send(GroupRequest request) {
+        var mayCommitNegative = Feature.NEGATIVE_OFFSETS.isIn(topics.image().featureLevel());
+        return groups.ask(new GroupRequest.From(new Caller(user, true, mayCommitNegative), request));
+    }
+
+    public CompletableFuture<GroupReply> ask(ClassicRequest request) {
+        return ask(new GroupRequest.Classic(request));
+    }
+
+    /// Sends a request whose answer depends on other members. The wait ends when the connection does. The member stays
+    /// in the group until its session times out, as in Kafka: its client may come back.
+    ///
+    /// @param context of a request that has been read completely
+    CompletableFuture<GroupReply> await(ClassicRequest request, RequestContext context, long waitMillisMax) {
+        context.frame().letGo();
+        var answer = from(context).send(new GroupRequest.Classic(request));
+        var _ = context.end().thenRun(() -> answer.complete(new Answer.NotCoordinator<>()));
+        return reply(answer, waitMillisMax);
+    }
+
+    private CompletableFuture<GroupReply> reply(CompletableFuture<Answer<GroupReply>> answer, long waitMillisMax) {
+        return answer.orTimeout(waitMillisMax, TimeUnit.MILLISECONDS)
+                .handleAsync(
+                        (given, failure) -> {
+                            if (failure == null) {
+                                return reply(given);
+                            }
+                            // The one error after which all clients, old ones included, retry all of these requests.
+                            throw failure instanceof TimeoutException
+                                    ? Errors.NOT_COORDINATOR.exception("the group's coordinator is silent")
+                                    : new CompletionException(failure);
+                        },
+                        executor);
+    }
+
+    private static GroupReply reply(Answer<GroupReply> answer) {
+        return switch (answer) {
+            case Answer.Given<GroupReply>(GroupReply.Refused refused) -> throw GroupErrors.of(refused);
+            case Answer.Given<GroupReply>(var reply) -> reply;
+            case Answer.NotCoordinator<GroupReply>() -> throw Errors.NOT_COORDINATOR.exception();
+        };
+    }
+}

@@ -1,0 +1,60 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.RefusalReason;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.IllegalGenerationException;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Maps the refusals of coordinators to Kafka's errors. Clients act on the error code alone.
+public final class GroupErrors {
+    private GroupErrors() {}
+
+    static ApiException of(GroupReply.Refused refused) {
+        return of(refused.reason()).exception(refused.message());
+    }
+
+    public static Errors of(RefusalReason reason) {
+        return switch (reason) { // No default: a new reason must not compile until it has a word.
+            case UNKNOWN_MEMBER -> Errors.UNKNOWN_MEMBER_ID;
+            case STALE_MEMBER_EPOCH -> Errors.ILLEGAL_GENERATION;
+            case FENCED_MEMBER -> Errors.FENCED_INSTANCE_ID;
+            case REBALANCING -> Errors.REBALANCE_IN_PROGRESS;
+            case INCONSISTENT_PROTOCOL -> Errors.INCONSISTENT_GROUP_PROTOCOL;
+            case COORDINATOR_LOADING -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
+            case GROUP_NOT_EMPTY -> Errors.NON_EMPTY_GROUP;
+            case UNKNOWN_GROUP -> Errors.GROUP_ID_NOT_FOUND;
+            case INVALID_GROUP -> Errors.INVALID_GROUP_ID;
+            // Only KIP-848 members have subscriptions, and mostly the pattern is wrong. The message has the details.
+            case INVALID_SUBSCRIPTION -> Errors.INVALID_REGULAR_EXPRESSION;
+            case INVALID_REQUEST -> Errors.INVALID_REQUEST;
+            case INVALID_SESSION_TIMEOUT -> Errors.INVALID_SESSION_TIMEOUT;
+            case NOTE_TOO_LONG -> Errors.OFFSET_METADATA_TOO_LARGE;
+            case LIMIT_REACHED -> Errors.GROUP_MAX_SIZE_REACHED;
+            case BUSY -> Errors.NOT_COORDINATOR; // See GroupCalls.
+            // The commit fails. After an error about the epoch, clients would retry it for ever.
+            case PARTITION_NOT_OWNED -> Errors.UNKNOWN_MEMBER_ID;
+            case UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            case TRANSACTION_ENDED -> Errors.INVALID_TXN_STATE;
+            case OFFSETS_PENDING -> Errors.UNSTABLE_OFFSET_COMMIT;
+        };
+    }
+
+    /// The error for one of several groups. Other exceptions are bugs: they are thrown on, and fail the whole request.
+    public static ApiException of(Throwable failure) {
+        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof ApiException meant) {
+            return meant;
+        }
+        throw new CompletionException(cause);
+    }
+
+    /// As above, for members whose coordinator assigns (KIP-848).
+    ///
+    /// @param oldEpoch replaces the error about the generation, which they do not know
+    static ApiException of(Throwable failure, Errors oldEpoch) {
+        var error = of(failure);
+        return error instanceof IllegalGenerationException ? oldEpoch.exception(error.getMessage()) : error;
+    }
+}

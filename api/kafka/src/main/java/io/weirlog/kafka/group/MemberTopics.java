@@ -1,0 +1,62 @@
+package io.weirlog.kafka.group;
+
+import static io.weirlog.metadata.access.ResourceType.TOPIC;
+
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import java.nio.ByteBuffer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.protocol.types.SchemaException;
+import org.apache.kafka.common.utils.Utils;
+
+/// Removes the topics that a client may not see from the members in a DescribeGroups answer. Only the consumer protocol
+/// is understood: the bytes of other protocols stay as they are.
+final class MemberTopics {
+    private MemberTopics() {}
+
+    static void hide(DescribedGroup group, RequestAuthorizer asker) {
+        if (!asker.guard().isOn() || !group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE)) {
+            return;
+        }
+        Predicate<String> visible = topic -> asker.sees(TOPIC, topic);
+        for (var member : group.members()) {
+            member.setMemberMetadata(subscription(member.memberMetadata(), visible))
+                    .setMemberAssignment(assignment(member.memberAssignment(), visible));
+        }
+    }
+
+    /// A shortened subscription also loses the assignor's own data, which may name topics.
+    private static byte[] subscription(byte[] bytes, Predicate<String> visible) {
+        try {
+            var whole = ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(bytes));
+            var owned = whole.ownedPartitions().stream().map(TopicPartition::topic);
+            if (Stream.concat(whole.topics().stream(), owned).allMatch(visible)) {
+                return bytes;
+            }
+            var rest = whole.topics().stream().filter(visible).toList();
+            return Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(rest)));
+        } catch (SchemaException _) {
+            return bytes; // The member has none yet, or has sent bytes of another form.
+        }
+    }
+
+    private static byte[] assignment(byte[] bytes, Predicate<String> visible) {
+        try {
+            var whole = ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(bytes))
+                    .partitions();
+            var rest = whole.stream()
+                    .filter(partition -> visible.test(partition.topic()))
+                    .toList();
+            return rest.size() == whole.size()
+                    ? bytes
+                    : Utils.toArray(ConsumerProtocol.serializeAssignment(new Assignment(rest)));
+        } catch (SchemaException _) {
+            return bytes; // The member has none yet, or the leader has sent bytes of another form.
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.weirlog.kafka.group;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.RequestedTopic;
+import io.weirlog.server.group.core.ClassicRequest;
+import io.weirlog.server.group.core.GroupId;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.group.core.MemberId;
+import io.weirlog.server.request.TopicLookup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Commits offsets. Members of both kinds of groups send the same request, and so do tools for groups without members.
+/// Offsets beyond the end of a log are accepted, as in Kafka.
+public final class OffsetCommitHandler {
+    /// From this version on the request may name a member epoch in place of a generation (KIP-848).
+    private static final int CONSUMERS_SINCE = 9;
+
+    private final TopicLookup topics;
+    private final PartitionLookup partitions;
+    private final GroupCalls groups;
+    private final ConsumerMembers consumers;
+
+    OffsetCommitHandler(TopicLookup topics, PartitionLookup partitions, GroupCalls groups, ConsumerMembers consumers) {
+        this.topics = topics;
+        this.partitions = partitions;
+        this.groups = groups;
+        this.consumers = consumers;
+    }
+
+    CompletableFuture<Reply> commit(OffsetCommitRequestData request, RequestContext context) {
+        var names = request.topics().stream()
+                .filter(topic -> !isById(topic))
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(one -> new TopicLookup.Named(
+                                topic.name(), ByteString.EMPTY, OptionalInt.of(one.partitionIndex()))))
+                .toList();
+        var ids = request.topics().stream()
+                .filter(OffsetCommitHandler::isById)
+                .map(topic -> ClusterView.id(topic.topicId()))
+                .toList();
+        return topics.onceKnown(names, ids).thenCompose(_ -> commitKnown(request, context));
+    }
+
+    private static boolean isById(OffsetCommitRequestTopic topic) {
+        return !topic.topicId().equals(Uuid.ZERO_UUID);
+    }
+
+    private CompletableFuture<Reply> commitKnown(OffsetCommitRequestData request, RequestContext context) {
+        var answer = new OffsetCommitResponseData();
+        List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
+        List<OffsetCommitResponsePartition> responses = new ArrayList<>();
+        for (var topic : request.topics()) {
+            var named = partitions.topic(topic.topicId(), topic.name());
+            var told = new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+            answer.topics().add(told);
+            for (var wanted : topic.partitions()) {
+                var response = new OffsetCommitResponsePartition().setPartitionIndex(wanted.partitionIndex());
+                told.partitions().add(response);
+                var offset = offset(named, wanted);
+                if (offset.isPresent()) {
+                    offsets.add(offset.get());
+                    responses.add(response);
+                } else {
+                    response.setErrorCode(named.unknown().code());
+                }
+            }
+        }
+        if (offsets.isEmpty()) {
+            return Reply.now(answer);
+        }
+        return commit(request, context, offsets).thenApply(reply -> {
+            var results = ((GroupReply.PartitionResults) reply).results().iterator();
+            for (var response : responses) {
+                results.next()
+                        .ifPresent(refused -> response.setErrorCode(
+                                GroupErrors.of(refused.reason()).code()));
+            }
+            return Reply.of(answer);
+        });
+    }
+
+    private Optional<GroupRequest.OffsetCommit> offset(RequestedTopic topic, OffsetCommitRequestPartition wanted) {
+        var epoch = wanted.committedLeaderEpoch();
+        return topic.partition(wanted.partitionIndex())
+                .map(id -> new GroupRequest.OffsetCommit(
+                        id,
+                        wanted.committedOffset(),
+                        epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch),
+                        Objects.requireNonNullElse(wanted.committedMetadata(), "")));
+    }
+
+    /// The request does not say which kind of group it is for. If the member has not sent a heartbeat of KIP-848 to
+    /// this broker, the commit is tried as a classic member's first.
+    private CompletableFuture<GroupReply> commit(
+            OffsetCommitRequestData request, RequestContext context, List<GroupRequest.OffsetCommit> offsets) {
+        var calls = groups.from(context);
+        var group = new GroupId(request.groupId());
+        var member = new MemberId(request.memberId());
+        var epoch = request.generationIdOrMemberEpoch();
+        var mayBeConsumer = epoch >= 0 && context.version() >= CONSUMERS_SINCE;
+        var asConsumer = new GroupRequest.CommitOffsets(
+                group, Optional.of(new GroupRequest.MemberRef(member, epoch)), offsets, Optional.empty());
+        if (mayBeConsumer && consumers.find(group, member).isPresent()) {
+            return commit(calls, asConsumer);
+        }
+        var by = committer(member, epoch, request.groupInstanceId());
+        return calls.ask(new ClassicRequest.Commit(group, by, offsets)).exceptionallyCompose(failure -> {
+            var error = GroupErrors.of(failure);
+            return mayBeConsumer && error instanceof UnknownMemberIdException
+                    ? commit(calls, asConsumer)
+                    : CompletableFuture.failedFuture(error);
+        });
+    }
+
+    /// The member that a commit names. Only one without generation, member id and instance id is anonymous: a fenced
+    /// client may reset its generation and keep its ids.
+    public static Optional<ClassicRequest.Ref> committer(MemberId member, int generation, @Nullable String instance) {
+        return generation < 0 && member.value().isEmpty() && instance == null
+                ? Optional.empty()
+                : Optional.of(ClassicRequests.member(member, generation, instance));
+    }
+
+    private static CompletableFuture<GroupReply> commit(GroupCalls calls, GroupRequest.CommitOffsets asConsumer) {
+        return calls.ask(asConsumer).exceptionally(failure -> {
+            throw GroupErrors.of(failure, Errors.STALE_MEMBER_EPOCH);
+        });
+    }
+}

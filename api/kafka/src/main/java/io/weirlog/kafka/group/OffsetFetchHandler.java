@@ -1,0 +1,217 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.server.group.core.CommittedOffset;
+import io.weirlog.server.group.core.GroupConfig;
+import io.weirlog.server.group.core.GroupId;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.group.core.MemberId;
+import io.weirlog.server.group.core.RefusalReason;
+import io.weirlog.server.request.TopicLookup;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetDeleteResponse;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+
+/// Reads and deletes committed offsets.
+final class OffsetFetchHandler {
+    /// From this version on a request names several groups.
+    private static final int BATCHES_SINCE = 8;
+
+    private final TopicLookup topics;
+    private final PartitionLookup partitions;
+    private final GroupCalls groups;
+
+    OffsetFetchHandler(TopicLookup topics, PartitionLookup partitions, GroupCalls groups) {
+        this.topics = topics;
+        this.partitions = partitions;
+        this.groups = groups;
+    }
+
+    CompletableFuture<Reply> fetch(OffsetFetchRequestData request, RequestContext context) {
+        var version = context.version();
+        var wanted = version < BATCHES_SINCE ? List.of(only(request)) : request.groups();
+        var ids = wanted.stream()
+                .flatMap(group -> Optional.ofNullable(group.topics()).stream())
+                .flatMap(List::stream)
+                .filter(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))
+                .map(topic -> ClusterView.id(topic.topicId()))
+                .toList();
+        // A consumer ends if it is told that its topic does not exist.
+        return topics.onceKnown(List.of(), ids).thenCompose(_ -> fetchKnown(wanted, request.requireStable(), version));
+    }
+
+    private CompletableFuture<Reply> fetchKnown(List<OffsetFetchRequestGroup> wanted, boolean stable, short version) {
+        var found = wanted.stream().map(group -> fetch(group, stable, version)).toList();
+        return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> Reply.of(new OffsetFetchResponse.Builder(
+                                found.stream().map(CompletableFuture::join).toList())
+                        .build(version)
+                        .data()));
+    }
+
+    /// The one group of an older request, in the newer form.
+    private static OffsetFetchRequestGroup only(OffsetFetchRequestData request) {
+        var topics = Optional.ofNullable(request.topics())
+                .map(named -> named.stream()
+                        .map(topic -> new OffsetFetchRequestTopics()
+                                .setName(topic.name())
+                                .setPartitionIndexes(topic.partitionIndexes()))
+                        .toList());
+        return new OffsetFetchRequestGroup().setGroupId(request.groupId()).setTopics(topics.orElse(null));
+    }
+
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(
+            OffsetFetchRequestGroup wanted, boolean stable, short version) {
+        var by = Optional.ofNullable(wanted.memberId())
+                .filter(_ -> wanted.memberEpoch() >= 0)
+                .map(member -> new GroupRequest.MemberRef(new MemberId(member), wanted.memberEpoch()));
+        var known = known(wanted);
+        // The group's coordinator takes neither none nor too many by name. It gives all then, and the answer has a
+        // choice.
+        var named = known.filter(some -> !some.isEmpty() && some.size() <= GroupConfig.OFFSETS_PER_REQUEST_MAX);
+        var isAboutNothing = known.isPresent() && known.get().isEmpty();
+        var request =
+                new GroupRequest.FetchOffsets(new GroupId(wanted.groupId()), by, named, stable && !isAboutNothing);
+        return groups.ask(request)
+                .handle((reply, failure) -> failure == null
+                        ? new OffsetFetchResponseGroup()
+                                .setGroupId(wanted.groupId())
+                                .setTopics(found(wanted, ((GroupReply.Offsets) reply).offsets()))
+                        : failed(
+                                wanted,
+                                Errors.forException(GroupErrors.of(failure, Errors.STALE_MEMBER_EPOCH)),
+                                version));
+    }
+
+    /// The partitions that the group is asked for; empty for all that have an offset.
+    private Optional<List<TopicPartition>> known(OffsetFetchRequestGroup wanted) {
+        return Optional.ofNullable(wanted.topics())
+                .map(named -> named.stream()
+                        .flatMap(one -> {
+                            var topic = partitions.topic(one.topicId(), one.name());
+                            return one.partitionIndexes().stream().flatMap(number -> topic.partition(number).stream());
+                        })
+                        .distinct()
+                        .toList());
+    }
+
+    /// As long as a transaction may change an offset, consumers ask again if they find that error at a partition. At
+    /// the group it would end them.
+    private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup wanted, Errors error, short version) {
+        if (error != Errors.UNSTABLE_OFFSET_COMMIT) {
+            return OffsetFetchResponse.groupError(wanted, error, version);
+        }
+        if (wanted.topics() == null) {
+            return OffsetFetchResponse.groupError(wanted, Errors.COORDINATOR_LOAD_IN_PROGRESS, version);
+        }
+        return new OffsetFetchResponseGroup()
+                .setGroupId(wanted.groupId())
+                .setTopics(wanted.topics().stream()
+                        .map(topic -> new OffsetFetchResponseTopics()
+                                .setName(topic.name())
+                                .setTopicId(topic.topicId())
+                                .setPartitions(topic.partitionIndexes().stream()
+                                        .map(number -> partition(number, Optional.empty())
+                                                .setErrorCode(error.code()))
+                                        .toList()))
+                        .toList());
+    }
+
+    private List<OffsetFetchResponseTopics> found(
+            OffsetFetchRequestGroup wanted, Map<TopicPartition, CommittedOffset> offsets) {
+        return wanted.topics() == null
+                ? all(offsets)
+                : wanted.topics().stream().map(topic -> found(topic, offsets)).toList();
+    }
+
+    private OffsetFetchResponseTopics found(
+            OffsetFetchRequestTopics wanted, Map<TopicPartition, CommittedOffset> offsets) {
+        var topic = partitions.topic(wanted.topicId(), wanted.name());
+        // Whoever asks for a name without a topic is told that there is no offset.
+        var error = topic.unknown() == Errors.UNKNOWN_TOPIC_ID ? Errors.UNKNOWN_TOPIC_ID : Errors.NONE;
+        return new OffsetFetchResponseTopics()
+                .setName(wanted.name())
+                .setTopicId(wanted.topicId())
+                .setPartitions(wanted.partitionIndexes().stream()
+                        .map(number -> partition(number, topic.partition(number).map(offsets::get))
+                                .setErrorCode(error.code()))
+                        .toList());
+    }
+
+    private List<OffsetFetchResponseTopics> all(Map<TopicPartition, CommittedOffset> offsets) {
+        var image = topics.image();
+        var found = new TreeMap<String, OffsetFetchResponseTopics>();
+        offsets.forEach((id, offset) -> image.topic(id.topicId())
+                .ifPresent(topic -> found.computeIfAbsent(
+                                topic.name(),
+                                name -> new OffsetFetchResponseTopics()
+                                        .setName(name)
+                                        .setTopicId(ClusterView.uuid(topic.id())))
+                        .partitions()
+                        .add(partition(id.partition(), Optional.of(offset)))));
+        return List.copyOf(found.values());
+    }
+
+    private static OffsetFetchResponsePartitions partition(int partition, Optional<CommittedOffset> offset) {
+        return new OffsetFetchResponsePartitions()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(offset.map(CommittedOffset::nextOffset).orElse(OffsetFetchResponse.INVALID_OFFSET))
+                .setCommittedLeaderEpoch(
+                        offset.map(known -> known.leaderEpoch().orElse(-1)).orElse(-1))
+                .setMetadata(offset.map(CommittedOffset::note).orElse(OffsetFetchResponse.NO_METADATA));
+    }
+
+    CompletableFuture<Reply> delete(OffsetDeleteRequestData request, RequestContext context) {
+        var answer = new OffsetDeleteResponse.Builder();
+        var known = new LinkedHashMap<TopicPartition, String>();
+        for (var topic : request.topics()) {
+            for (var wanted : topic.partitions()) {
+                partitions
+                        .find(topic.name(), wanted.partitionIndex())
+                        .ifPresentOrElse(
+                                id -> known.put(id, topic.name()),
+                                () -> answer.addPartition(
+                                        topic.name(), wanted.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION));
+            }
+        }
+        if (known.isEmpty()) {
+            return Reply.now(answer.build().data());
+        }
+        var ids = new ArrayList<>(known.keySet());
+        return groups.ask(new GroupRequest.DeleteOffsets(new GroupId(request.groupId()), ids, false))
+                .thenApply(reply -> {
+                    var results =
+                            ((GroupReply.PartitionResults) reply).results().iterator();
+                    known.forEach((id, name) -> answer.addPartition(name, id.partition(), error(results.next())));
+                    return Reply.of(answer.build().data());
+                });
+    }
+
+    private static Errors error(Optional<GroupReply.Refused> refused) {
+        return refused.map(GroupReply.Refused::reason)
+                .map(reason -> reason == RefusalReason.GROUP_NOT_EMPTY
+                        ? Errors.GROUP_SUBSCRIBED_TO_TOPIC
+                        : GroupErrors.of(reason))
+                .orElse(Errors.NONE);
+    }
+}

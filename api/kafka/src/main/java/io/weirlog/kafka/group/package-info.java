@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.kafka.group;
+
+import org.jspecify.annotations.NullMarked;

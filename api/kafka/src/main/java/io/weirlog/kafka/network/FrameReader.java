@@ -1,0 +1,265 @@
+package io.weirlog.kafka.network;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import io.weirlog.kafka.api.Frame;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.FrameMemory;
+import io.weirlog.server.request.RequestMemory;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/// Cuts what comes over one connection into requests. Used by the connection's thread.
+///
+/// ```
+/// request   length of the rest (4 bytes) | API (2) | version (2) | correlation id (4) | …
+/// ```
+///
+/// The memory of a request is taken before its body is read, all of it or nothing: requests that hold a part of what
+/// they need could wait for each other.
+public final class FrameReader {
+    private static final int LENGTH_BYTES = 4;
+    private static final int FRAME_BYTES_MIN = 8;
+    /// The longest tokens are much smaller.
+    private static final int LOGIN_BYTES_MAX = 64 * 1024;
+    /// Most requests are smaller, and need no shared counter.
+    private static final int FREE_BYTES = 4 * 1024;
+    /// Of a client that waits for a quota.
+    private static final int UNUSED_BYTES_MAX = 64 * 1024;
+
+    private static final int ARRIVAL_SECONDS = 30;
+    /// Of a link that is fast enough for a large request.
+    private static final int BYTES_PER_SECOND_MIN = 32 * 1024;
+
+    private static final Next INCOMPLETE = new Next.Incomplete();
+    private static final Next NO_ROOM = new Next.NoRoom();
+
+    private final RequestSizes sizes;
+    private final RequestMemory memory;
+    private final Optional<ClientIdentity> client;
+    private final ByteBufAllocator buffers;
+    private final Deque<ByteBuf> arrived = new ArrayDeque<>();
+    private Expected expected = Expected.REQUEST;
+    private long arrivedBytes;
+    private boolean measured;
+    /// Of the request that is arriving, once it is measured.
+    private int frameBytes;
+    private @Nullable ByteBuf gathering;
+    /// Whether a request has begun whose rest, or whose memory, is not there yet.
+    private boolean waits;
+
+    private long waitsSinceNanos;
+
+    /// What a client may send.
+    public enum Expected {
+        REQUEST,
+        /// It has not logged in, though it must: nobody knows for whom the memory would be.
+        REQUEST_BEFORE_LOGIN,
+        /// A message of a login, without the header of a request.
+        BARE_MESSAGE
+    }
+
+    /// What there is to do next.
+    sealed interface Next {
+        record Whole(Frame frame) implements Next {}
+
+        /// More has to come first.
+        record Incomplete() implements Next {}
+
+        /// There is no memory for the next request now.
+        record NoRoom() implements Next {}
+
+        /// No client of Kafka's sends that.
+        record Nonsense(String what) implements Next {}
+    }
+
+    /// @param memory what requests may hold
+    /// @param client for whom it is taken
+    FrameReader(RequestSizes sizes, RequestMemory memory, Optional<ClientIdentity> client, ByteBufAllocator buffers) {
+        this.sizes = sizes;
+        this.memory = memory;
+        this.client = client;
+        this.buffers = buffers;
+    }
+
+    /// What the network is to read into; to be set before its first read, and not where a handler decrypts first.
+    RecvByteBufAllocator memory(RecvByteBufAllocator usual) {
+        return new FrameMemory(usual, () -> arrived.isEmpty() ? gathering : null);
+    }
+
+    /// @param bytes taken over
+    // Two buffers are equal if their bytes are.
+    @SuppressWarnings("ReferenceEquality")
+    void add(ByteBuf bytes) {
+        if (bytes == gathering) {
+            bytes.release(); // They are in their place already.
+            return;
+        }
+        arrivedBytes += bytes.readableBytes();
+        arrived.add(bytes);
+    }
+
+    /// To be called before [#next] where the next frame may be another than the one before.
+    void expect(Expected next) {
+        expected = next;
+    }
+
+    Next next(long nowNanos) {
+        var next = cut();
+        var begun = measured || arrivedBytes > 0;
+        if (!(next instanceof Next.Whole) && begun && !waits) {
+            waitsSinceNanos = nowNanos;
+        }
+        waits = !(next instanceof Next.Whole) && begun;
+        return next;
+    }
+
+    private Next cut() {
+        if (!measured) {
+            if (arrivedBytes < LENGTH_BYTES) {
+                return INCOMPLETE;
+            }
+            frameBytes = takeLength();
+            measured = true;
+            var problem = lengthProblem();
+            if (problem.isPresent()) {
+                return new Next.Nonsense(problem.get());
+            }
+        }
+        if (gathering == null) {
+            if (frameBytes > sizes.bytesMax()) {
+                if (arrivedBytes < Short.BYTES) {
+                    return INCOMPLETE;
+                }
+                if (peekApiKey() != ApiKeys.PRODUCE.id) {
+                    return new Next.Nonsense(ForeignProtocols.describe(frameBytes, sizes.bytesMax()));
+                }
+            }
+            if (!takeRoom()) {
+                return NO_ROOM;
+            }
+            var first = arrived.peek();
+            if (first != null && first.readableBytes() >= frameBytes && isWorthKeeping(first)) {
+                var whole = first.readRetainedSlice(frameBytes);
+                arrivedBytes -= frameBytes;
+                dropIfRead(first);
+                return whole(whole);
+            }
+            try {
+                gathering = buffers.directBuffer(frameBytes, frameBytes);
+            } catch (OutOfMemoryError e) {
+                giveRoomBack(frameBytes);
+                return NO_ROOM; // Others hold what the bound would allow.
+            }
+        }
+        var target = gathering;
+        while (target.isWritable() && !arrived.isEmpty()) {
+            var first = arrived.element();
+            var count = Math.min(first.readableBytes(), target.writableBytes());
+            target.writeBytes(first, count);
+            arrivedBytes -= count;
+            dropIfRead(first);
+        }
+        return target.isWritable() ? INCOMPLETE : whole(target);
+    }
+
+    private Optional<String> lengthProblem() {
+        var bytesMin = expected == Expected.BARE_MESSAGE ? 1 : FRAME_BYTES_MIN;
+        if (frameBytes < bytesMin || frameBytes > sizes.produceBytesMax()) {
+            return Optional.of(ForeignProtocols.describe(frameBytes, sizes.bytesMax()));
+        }
+        return expected != Expected.REQUEST && frameBytes > LOGIN_BYTES_MAX
+                ? Optional.of("it announces a request of " + frameBytes + " bytes before it has logged in")
+                : Optional.empty();
+    }
+
+    private int takeLength() {
+        var length = 0;
+        for (var i = 0; i < LENGTH_BYTES; i++) {
+            var first = arrived.element();
+            length = length << 8 | first.readUnsignedByte();
+            dropIfRead(first);
+        }
+        arrivedBytes -= LENGTH_BYTES;
+        return length;
+    }
+
+    /// The network may have cut the two bytes apart.
+    private int peekApiKey() {
+        var key = 0;
+        var missing = Short.BYTES;
+        for (var bytes : arrived) {
+            for (var at = bytes.readerIndex(); at < bytes.writerIndex() && missing > 0; at++, missing--) {
+                key = key << 8 | bytes.getUnsignedByte(at);
+            }
+        }
+        return key;
+    }
+
+    private void dropIfRead(ByteBuf first) {
+        if (!first.isReadable()) {
+            arrived.remove().release();
+        }
+    }
+
+    /// A slice holds all that was read at once: a small request would keep far more than it needs.
+    private boolean isWorthKeeping(ByteBuf read) {
+        return frameBytes >= read.capacity() / 2;
+    }
+
+    private boolean takeRoom() {
+        return frameBytes <= FREE_BYTES || memory.tryAcquire(client, frameBytes) == RequestMemory.Room.TAKEN;
+    }
+
+    private void giveRoomBack(int bytes) {
+        if (bytes > FREE_BYTES) {
+            memory.release(client, bytes);
+        }
+    }
+
+    private Next whole(ByteBuf bytes) {
+        var count = frameBytes;
+        gathering = null;
+        measured = false;
+        return new Next.Whole(new Frame(bytes, () -> giveRoomBack(count)));
+    }
+
+    /// Whether a part of a request is here, and memory for all of it.
+    boolean isGathering() {
+        return gathering != null;
+    }
+
+    /// Whether more may be read though no request is begun.
+    boolean hasLittle() {
+        return arrivedBytes < UNUSED_BYTES_MAX;
+    }
+
+    /// Nothing was read for a while, which is not the client's fault.
+    void readsAgain(long nowNanos) {
+        waitsSinceNanos = nowNanos;
+    }
+
+    /// Whether a request has begun and takes too long to come.
+    boolean isLate(long nowNanos) {
+        var seconds = ARRIVAL_SECONDS + (measured ? frameBytes / BYTES_PER_SECOND_MIN : 0);
+        return waits && nowNanos - waitsSinceNanos > TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    /// Drops what is not whole.
+    void close() {
+        arrived.forEach(ByteBuf::release);
+        arrived.clear();
+        arrivedBytes = 0;
+        if (gathering != null) {
+            gathering.release();
+            gathering = null;
+            giveRoomBack(frameBytes);
+        }
+        measured = false;
+    }
+}

@@ -1,0 +1,368 @@
+package io.weirlog.kafka.network;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
+import io.weirlog.kafka.api.ServedApi.Course;
+import io.weirlog.kafka.auth.LoginSession;
+import io.weirlog.kafka.network.Exchange.Outcome;
+import io.weirlog.kafka.network.InFlightRequests.Turn;
+import io.weirlog.log.DamagedLogException;
+import io.weirlog.replication.execution.CallerRunsExecutor;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.request.ConnectedClients;
+import io.weirlog.tls.TlsFailure;
+import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One connection of a client, whose requests are answered in their order. All here happens on the connection's thread.
+///
+/// ```
+/// arriving --whole--> next --its turn--> under way --it and all before it are answered--> unsent --> gone
+/// ```
+///
+/// While a request waits for its turn, or for memory, nothing more is read: the network holds back what the client
+/// sends. The same while the client is beyond a quota.
+final class KafkaConnection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
+
+    /// A timer, not a wake-up: the allocator does not announce free memory, and each finished append would wake
+    /// all waiting connections while the broker is overloaded.
+    private static final long ROOM_RETRY_MILLIS = 10;
+    /// As with Kafka's brokers; its clients go a minute earlier.
+    private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+    /// Clients give up a request long before.
+    private static final long UNREAD_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
+    private final KafkaListener port;
+    private final ReplicationClock clock;
+    private final LoginSession session;
+    private final ConnectedClients.Connection connected;
+    private final FrameReader frames;
+    private final Exchange.Encoding encoding;
+    private final QuotaPause pause;
+
+    private final InFlightRequests turns = new InFlightRequests();
+    private @Nullable Exchange next;
+    private boolean lacksRoom;
+    private boolean proceeding;
+    private boolean drains;
+    private boolean ended;
+    private boolean lostAnswer;
+    private long changedNanos;
+
+    /// The node is about to stop: no more requests are taken.
+    record Drain() {}
+
+    /// @param connected is told what the client says and proves of itself
+    KafkaConnection(
+            KafkaListener port,
+            LoginSession session,
+            ConnectedClients.Connection connected,
+            FrameReader frames,
+            Exchange.Encoding encoding) {
+        this.port = port;
+        this.clock = port.timing().clock();
+        this.session = session;
+        this.connected = connected;
+        this.frames = frames;
+        this.encoding = encoding;
+        this.pause = new QuotaPause(encoding.throttle(), session::client, frames, clock);
+        this.changedNanos = clock.nanoTime();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        var intervalNanos = port.timing().lookInterval().toNanos();
+        var looking = context.executor()
+                .scheduleWithFixedDelay(() -> look(context), intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+        var _ = context.channel().closeFuture().addListener(_ -> looking.cancel(false));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object read) {
+        if (ended) {
+            ReferenceCountUtil.release(read);
+            return;
+        }
+        changedNanos = clock.nanoTime();
+        frames.add((ByteBuf) read);
+        // Appends do what they can on this thread, once all that has come is with its partitions.
+        CallerRunsExecutor.within(() -> proceed(context));
+    }
+
+    /// Begins what can begin now.
+    private void proceed(ChannelHandlerContext context) {
+        if (proceeding) {
+            return; // An answer was there at once.
+        }
+        proceeding = true;
+        try {
+            for (var exchange = takeNext(context);
+                    exchange != null && mayBegin(context, exchange);
+                    exchange = takeNext(context)) {
+                next = null;
+                begin(context, exchange);
+            }
+        } finally {
+            proceeding = false;
+        }
+        if (next != null) {
+            turns.hurry();
+        }
+        context.channel().config().setAutoRead(next == null && !readsNothing());
+        if (drains && next == null && turns.isFree()) {
+            var _ = context.close();
+        }
+    }
+
+    /// The next request, if it is there.
+    private @Nullable Exchange takeNext(ChannelHandlerContext context) {
+        if (next != null || readsNothing()) {
+            return next;
+        }
+        frames.expect(session.expected());
+        switch (frames.next(clock.nanoTime())) {
+            case FrameReader.Next.Whole(var frame) -> {
+                try {
+                    next = Exchange.open(frame, port.apis(), session, encoding);
+                    connected.known(next.context().client());
+                } catch (InvalidRequestException | OutOfMemoryError e) {
+                    frame.release();
+                    end(context, String.valueOf(e.getMessage()));
+                }
+            }
+            case FrameReader.Next.Incomplete() -> {}
+            case FrameReader.Next.NoRoom() -> awaitRoom(context);
+            case FrameReader.Next.Nonsense(var what) -> end(context, what);
+        }
+        return next;
+    }
+
+    private void awaitRoom(ChannelHandlerContext context) {
+        if (lacksRoom) {
+            return;
+        }
+        lacksRoom = true;
+        var _ = context.executor()
+                .schedule(
+                        () -> {
+                            lacksRoom = false;
+                            proceed(context);
+                        },
+                        ROOM_RETRY_MILLIS,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /// Behind a message of a login nothing is read before its answer: who the client is, and what form its next message
+    /// has, follow from that.
+    private boolean readsNothing() {
+        return ended || drains || lacksRoom || holdsBack() || turns.isLoggingIn();
+    }
+
+    /// A request that holds memory already is read to its end, and served: it would keep that from others.
+    private boolean holdsBack() {
+        return pause.isOn() && !frames.isGathering();
+    }
+
+    private boolean mayBegin(ChannelHandlerContext context, Exchange exchange) {
+        if (exchange.course() == Course.TOGETHER && port.hasNoRoomForAppends(session.client())) {
+            awaitRoom(context);
+            return false;
+        }
+        return turns.mayBegin(exchange);
+    }
+
+    private void begin(ChannelHandlerContext context, Exchange exchange) {
+        var turn = turns.begin(exchange);
+        port.meters().received(exchange.context().frame());
+        if (drains) {
+            exchange.context().stop();
+        }
+        switch (exchange.course()) {
+            case TOGETHER, ONE_BY_ONE_IN_PLACE -> serve(context, turn);
+            case ONE_BY_ONE -> {
+                try {
+                    port.executor().execute(() -> serve(context, turn));
+                } catch (RejectedExecutionException e) {
+                    answered(context, turn, new Outcome.End("the node stops"));
+                } catch (OutOfMemoryError e) {
+                    answered(context, turn, new Outcome.End("no thread can be started: " + e));
+                }
+            }
+        }
+    }
+
+    /// Any thread.
+    private void serve(ChannelHandlerContext context, Turn turn) {
+        var _ = turn.exchange().answer().thenAccept(outcome -> {
+            if (context.executor().inEventLoop()) {
+                answered(context, turn, outcome);
+                return;
+            }
+            try {
+                context.executor().execute(() -> answered(context, turn, outcome));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("not answered, for the node stops", e);
+                turn.exchange().context().frame().letGo();
+                outcome.drop();
+            }
+        });
+    }
+
+    private void answered(ChannelHandlerContext context, Turn turn, Outcome outcome) {
+        port.meters().answered(turn.exchange(), outcome);
+        turn.exchange().context().frame().letGo();
+        if (ended) {
+            outcome.drop();
+            return;
+        }
+        turns.answered(turn, outcome);
+        var delay = turn.exchange().delay();
+        if (!delay.isZero()) {
+            pause.begin(context, delay, () -> proceed(context));
+        }
+        try {
+            send(context);
+            proceed(context);
+        } catch (RuntimeException | Error e) {
+            exceptionCaught(context, e); // It would be lost with the future that called this.
+        }
+    }
+
+    /// Writes the answers that no earlier request holds back.
+    private void send(ChannelHandlerContext context) {
+        var wrote = false;
+        for (var outcome = turns.next(); outcome.isPresent(); outcome = turns.next()) {
+            switch (outcome.get()) {
+                case Outcome.Answer(var encoded, var _) -> {
+                    write(context, encoded);
+                    wrote = true;
+                }
+                case Outcome.Farewell(var answer, var why) -> {
+                    write(context, answer.encoded());
+                    end(context, why);
+                    return;
+                }
+                case Outcome.Silence() -> {}
+                case Outcome.End(var why) -> {
+                    end(context, why);
+                    return;
+                }
+            }
+        }
+        if (wrote) {
+            context.flush();
+        }
+    }
+
+    private void write(ChannelHandlerContext context, ResponseWriter.Encoded encoded) {
+        port.meters().sent(encoded);
+        var parts = encoded.parts();
+        turns.sending();
+        // Whatever followed a part that is missing would be taken for its rest.
+        parts.subList(0, parts.size() - 1)
+                .forEach(part -> context.write(part).addListener((ChannelFutureListener) sent -> {
+                    if (!sent.isSuccess()) {
+                        writeFailed(context, sent.cause());
+                    }
+                }));
+        var _ = context.write(parts.getLast()).addListener((ChannelFutureListener) sent -> {
+            turns.sent();
+            changedNanos = clock.nanoTime();
+            if (sent.isSuccess()) {
+                proceed(context);
+            } else {
+                writeFailed(context, sent.cause());
+            }
+        });
+    }
+
+    private void writeFailed(ChannelHandlerContext context, Throwable failure) {
+        // The parts behind the one that failed get the same cause.
+        if (!lostAnswer && DamagedLogException.isCauseOf(failure)) {
+            lostAnswer = true;
+            port.tell(session.client(), "its answer could not be finished: " + failure.getMessage());
+        }
+        var _ = context.close();
+    }
+
+    /// Ends connections with which nothing happens any more.
+    private void look(ChannelHandlerContext context) {
+        var nowNanos = clock.nanoTime();
+        var unchangedNanos = nowNanos - changedNanos;
+        if (!holdsBack() && frames.isLate(nowNanos)) {
+            port.tell(session.client(), "it began a request that did not arrive in time");
+            var _ = context.close();
+        } else if (session.isLate()) {
+            port.tell(session.client(), "it did not log in in time");
+            var _ = context.close();
+        } else if (turns.hasUnsent() && unchangedNanos > UNREAD_NANOS_MAX) {
+            port.tell(session.client(), "it does not read its answers");
+            var _ = context.close();
+        } else if (turns.isFree() && unchangedNanos > IDLE_NANOS_MAX) {
+            var _ = context.close();
+        }
+    }
+
+    /// Tells why, sends what was answered before, and closes.
+    private void end(ChannelHandlerContext context, String why) {
+        port.tell(session.client(), why);
+        finish();
+        var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /// Lets go of all that is not sent yet.
+    private void finish() {
+        ended = true;
+        frames.close();
+        if (next != null) {
+            next.context().frame().release();
+            next = null;
+        }
+        turns.end();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof Drain) {
+            drains = true;
+            turns.stop();
+            proceed(context);
+        } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+            session.secured(context.pipeline().get(SslHandler.class).engine().getSession());
+            connected.known(session.client());
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (!ended) {
+            finish();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        var refused = TlsFailure.of(failure);
+        if (refused.isPresent()) {
+            port.tell(session.client(), refused.get().message());
+        } else if (failure instanceof IOException) {
+            LOG.debug("the connection of {} broke", session.client(), failure);
+        } else {
+            LOG.error("the connection of {} failed", session.client(), failure);
+        }
+        var _ = context.close();
+    }
+}

@@ -1,0 +1,238 @@
+package io.weirlog.kafka.network;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.stream.ChunkedWriteHandler;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.weirlog.kafka.ServedApis;
+import io.weirlog.kafka.auth.LoginSession;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.node.ClientListener;
+import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.request.ClientConnections;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ConnectedClients;
+import io.weirlog.server.request.LogBudget;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.server.request.Throttle;
+import io.weirlog.server.security.Guard;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The open port for clients that speak Kafka's protocol. Connections wait for [#serve].
+public final class KafkaListener implements ClientListener {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaListener.class);
+    private static final Duration QUIET = Duration.ofMinutes(1);
+    private static final int BACKLOG = 1024;
+    private static final long CLOSE_MILLIS_MAX = 2_000;
+
+    private final Answering answering;
+    private final Bounds bounds;
+    private final Optional<SslContext> tls;
+    private final LogBudget budget = new LogBudget(1, QUIET);
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final Channel listening;
+    private volatile boolean drains;
+
+    /// What answers requests.
+    ///
+    /// @param listener the port's name in the list of clients and in the audit trail
+    /// @param executor for requests whose handlers may block
+    /// @param login how clients are let in
+    public record Answering(
+            String listener, ServedApis apis, Executor executor, PortMeters meters, LoginSession.Terms login) {
+        public static Answering of(ServedBroker broker) {
+            var mode = broker.config().network().auth().mode();
+            return of(broker, broker.guard(), mode);
+        }
+
+        /// @param guard says who may do what
+        /// @param mode whether clients have to log in
+        public static Answering of(ServedBroker broker, Guard guard, AuthMode mode) {
+            var means = broker.means();
+            var login = new LoginSession.Terms(
+                    broker.logins(), mode, () -> broker.topics().image().access(), means.clock());
+            var apis = ServedApis.of(broker, guard);
+            var meters = new PortMeters(apis, means.requests(), means.meters(), broker.listener());
+            return new Answering(broker.listener(), apis, means.executor(), meters, login);
+        }
+    }
+
+    /// What clients may take.
+    ///
+    /// @param connections counts those of all ports for clients
+    /// @param memory what requests hold from their first byte to their answer
+    /// @param appends what batches hold that are not appended yet, those of other ports among them
+    /// @param throttle charged for each request
+    /// @param timing for the time limits of connections
+    public record Bounds(
+            ClientConnections connections,
+            RequestMemory memory,
+            RequestMemory appends,
+            RequestSizes sizes,
+            Throttle throttle,
+            Timing timing) {
+        public static Bounds of(ServedBroker broker) {
+            return new Bounds(
+                    broker.bounds().connections(),
+                    broker.bounds().requests(),
+                    broker.bounds().appends(),
+                    RequestSizes.of(broker.config().limits()),
+                    broker.bounds().throttle(),
+                    Timing.SYSTEM);
+        }
+    }
+
+    /// @param lookInterval how often each connection checks its time limits; real time, whatever the clock says
+    public record Timing(ReplicationClock clock, Duration lookInterval) {
+        public static final Timing SYSTEM = new Timing(ReplicationClock.SYSTEM, Duration.ofSeconds(5));
+    }
+
+    /// @param tls empty: nothing is secured
+    /// @throws IOException if the address cannot be listened on
+    public KafkaListener(
+            ServerBootstrap bootstrap,
+            InetSocketAddress address,
+            Answering answering,
+            Bounds bounds,
+            Optional<SslContext> tls)
+            throws IOException {
+        this.answering = answering;
+        this.bounds = bounds;
+        this.tls = tls;
+        var bound = bootstrap
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.AUTO_READ, false)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childHandler(new Connections())
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(bound.cause().getMessage(), bound.cause());
+        }
+        listening = bound.channel();
+    }
+
+    private final class Connections extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel channel) {
+            var client = ClientIdentity.at(answering.listener(), Optional.ofNullable(channel.remoteAddress()));
+            switch (bounds.connections().tryEnter(client)) {
+                case ClientConnections.Entry.Open(var leave) -> {
+                    var _ = channel.closeFuture().addListener(_ -> leave.run());
+                    var connected = bounds.connections().clients().enter(client);
+                    var _ = channel.closeFuture().addListener(_ -> connected.leave());
+                    begin(channel, client, connected);
+                }
+                case ClientConnections.Entry.Refused(var leave) -> {
+                    // There are no words for it in this protocol.
+                    leave.run();
+                    var _ = channel.close();
+                }
+                case ClientConnections.Entry.Closed() -> {
+                    var _ = channel.close();
+                }
+            }
+        }
+
+        private void begin(Channel channel, ClientIdentity client, ConnectedClients.Connection connected) {
+            connections.add(channel);
+            meters().connected();
+            var _ = channel.closeFuture().addListener(_ -> meters().disconnected());
+            if (drains) {
+                var _ = channel.close(); // It came while the others were told.
+            }
+            var frames = new FrameReader(bounds.sizes(), bounds.memory(), Optional.of(client), channel.alloc());
+            tls.ifPresentOrElse(
+                    context ->
+                            channel.pipeline().addLast(context.newHandler(channel.alloc()), new ChunkedWriteHandler()),
+                    () -> {
+                        var config = channel.config();
+                        config.setRecvByteBufAllocator(frames.memory(config.getRecvByteBufAllocator()));
+                    });
+            channel.pipeline()
+                    .addLast(new KafkaConnection(
+                            KafkaListener.this,
+                            new LoginSession(answering.login(), tls.isPresent(), client),
+                            connected,
+                            frames,
+                            new Exchange.Encoding(
+                                    channel.alloc(), tls.isPresent(), channel.eventLoop(), bounds.throttle())));
+        }
+    }
+
+    public ServedApis apis() {
+        return answering.apis();
+    }
+
+    Executor executor() {
+        return answering.executor();
+    }
+
+    PortMeters meters() {
+        return answering.meters();
+    }
+
+    Timing timing() {
+        return bounds.timing();
+    }
+
+    /// There is no word in this protocol for a broker that has too much to do: it reads no more appends meanwhile.
+    boolean hasNoRoomForAppends(ClientIdentity client) {
+        return bounds.appends().isFull(Optional.of(client));
+    }
+
+    /// Says in the log why a client was disconnected; not of each, where there are many.
+    void tell(ClientIdentity client, String why) {
+        var leftOut = budget.take(timing().clock().nanoTime());
+        if (leftOut.isPresent()) {
+            LOG.warn(
+                    "{} was disconnected from the port for Kafka's clients: {}; {} more were since the last time that"
+                            + " this was told, and the next ones are not told of for {} s",
+                    client,
+                    why.replaceAll("\\p{Cntrl}", "?"),
+                    leftOut.getAsLong(),
+                    QUIET.toSeconds());
+        }
+    }
+
+    @Override
+    public int port() {
+        return ((InetSocketAddress) listening.localAddress()).getPort();
+    }
+
+    @Override
+    public void serve() {
+        listening.config().setAutoRead(true);
+    }
+
+    /// Each connection closes when what came over it is answered: that is how clients are told.
+    @Override
+    public void drain(Duration grace) {
+        drains = true;
+        var _ = listening.close();
+        connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(new KafkaConnection.Drain()));
+    }
+
+    @Override
+    public void close(Duration grace) {
+        drain(grace);
+        if (!connections.newCloseFuture().awaitUninterruptibly(grace.toMillis(), TimeUnit.MILLISECONDS)) {
+            connections.close().awaitUninterruptibly(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        }
+        meters().close();
+    }
+}

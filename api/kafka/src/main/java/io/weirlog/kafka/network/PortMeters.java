@@ -1,0 +1,93 @@
+package io.weirlog.kafka.network;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.kafka.ServedApis;
+import io.weirlog.kafka.api.Frame;
+import io.weirlog.server.request.MethodWatch;
+import io.weirlog.server.request.RequestWatch;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Measures one port: its requests like those of gRPC, its connections, and their bytes without those of TLS.
+public final class PortMeters implements AutoCloseable {
+    private static final String PROTOCOL = "kafka";
+    /// Fetches and members of groups wait as long as their clients let them, and slow appends are logged one by one.
+    private static final Set<ApiKeys> SLOW_IS_NOT_TOLD =
+            Set.of(ApiKeys.FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP, ApiKeys.PRODUCE);
+
+    private final MeterRegistry registry;
+    private final Map<ApiKeys, MethodWatch> methods = new EnumMap<>(ApiKeys.class);
+    private final LongAdder connections = new LongAdder();
+    private final Counter received;
+    private final Counter sent;
+    private final List<Meter> meters;
+
+    /// @param listener tells the ports of one broker apart
+    public PortMeters(ServedApis apis, RequestWatch requests, MeterRegistry registry, String listener) {
+        this.registry = registry;
+        apis.rows()
+                .forEach(api -> methods.put(
+                        api.key(),
+                        requests.method(PROTOCOL + "/" + api.key().name, !SLOW_IS_NOT_TOLD.contains(api.key()))));
+        this.received = Counter.builder("weirlog.kafka.received.bytes")
+                .description("Requests of Kafka's clients")
+                .tag("listener", listener)
+                .register(registry);
+        this.sent = Counter.builder("weirlog.kafka.sent.bytes")
+                .description("Answers to Kafka's clients")
+                .tag("listener", listener)
+                .register(registry);
+        var open = Gauge.builder("weirlog.kafka.connections.open", connections, LongAdder::sum)
+                .description("Connections of Kafka's clients that are open")
+                .tag("listener", listener)
+                .register(registry);
+        this.meters = List.of(received, sent, open);
+    }
+
+    void connected() {
+        connections.increment();
+    }
+
+    void disconnected() {
+        connections.decrement();
+    }
+
+    void received(Frame request) {
+        received.increment(Integer.BYTES + request.length());
+    }
+
+    void sent(ResponseWriter.Encoded answer) {
+        sent.increment(answer.bytes());
+    }
+
+    void answered(Exchange exchange, Exchange.Outcome outcome) {
+        var watch = methods.get(exchange.key());
+        if (watch != null) {
+            watch.answered(exchange.context().client(), code(outcome), exchange.ageNanos());
+        }
+    }
+
+    private static String code(Exchange.Outcome outcome) {
+        var error = switch (outcome) {
+            case Exchange.Outcome.Answer(var _, var told) -> told;
+            case Exchange.Outcome.Farewell(var answer, var _) -> answer.error();
+            case Exchange.Outcome.Silence() -> Errors.NONE;
+            // So clients name it, too.
+            case Exchange.Outcome.End _ -> Errors.NETWORK_EXCEPTION;
+        };
+        return error == Errors.NONE ? "OK" : error.name();
+    }
+
+    @Override
+    public void close() {
+        meters.forEach(registry::remove);
+    }
+}

@@ -1,0 +1,71 @@
+package io.weirlog.kafka.network;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.Throttle;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// The time for which a connection waits whose client is beyond a quota. Used by the connection's thread.
+///
+/// It looks around once a second: the quota may have been raised, or the client gone. The latter shows only when
+/// something is read.
+final class QuotaPause {
+    private static final long LOOK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private final Throttle throttle;
+    private final Supplier<ClientIdentity> client;
+    private final FrameReader frames;
+    private final ReplicationClock clock;
+    private boolean on;
+    private long endNanos;
+
+    /// @param frames take what is read meanwhile
+    QuotaPause(Throttle throttle, Supplier<ClientIdentity> client, FrameReader frames, ReplicationClock clock) {
+        this.throttle = throttle;
+        this.client = client;
+        this.frames = frames;
+        this.clock = clock;
+    }
+
+    boolean isOn() {
+        return on;
+    }
+
+    /// Begins, or lasts until then if it has begun.
+    ///
+    /// @param over runs when the client may go on; not if the connection ends before
+    void begin(ChannelHandlerContext context, Duration delay, Runnable over) {
+        endNanos = clock.nanoTime() + delay.toNanos();
+        if (!on) {
+            on = true;
+            lookLater(context, over, delay.toNanos());
+        }
+    }
+
+    private void lookLater(ChannelHandlerContext context, Runnable over, long leftNanos) {
+        var _ = context.executor()
+                .schedule(() -> look(context, over), Math.min(leftNanos, LOOK_NANOS_MAX), TimeUnit.NANOSECONDS);
+    }
+
+    private void look(ChannelHandlerContext context, Runnable over) {
+        if (!context.channel().isActive()) {
+            return;
+        }
+        var nowNanos = clock.nanoTime();
+        var leftNanos = Math.min(
+                endNanos - nowNanos, RequestQuota.owed(throttle, client.get()).toNanos());
+        if (leftNanos <= 0) {
+            on = false;
+            frames.readsAgain(nowNanos);
+            over.run();
+            return;
+        }
+        if (frames.hasLittle()) {
+            context.read();
+        }
+        lookLater(context, over, leftNanos);
+    }
+}

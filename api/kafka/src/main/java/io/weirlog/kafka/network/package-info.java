@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.kafka.network;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,29 @@
+package io.weirlog.kafka.records;
+
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.LogBudget;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs why batches are invalid. Many clients show their users only the error code. Thread-safe.
+public final class InvalidBatchLog {
+    public static final int LINES_PER_MINUTE_MAX = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(InvalidBatchLog.class);
+
+    private final LogBudget budget = new LogBudget(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
+
+    /// @param topic one that exists
+    /// @param why must not quote keys, values or headers
+    void report(ClientIdentity client, String topic, int partition, String why) {
+        budget.take(System.nanoTime())
+                .ifPresent(leftOut -> LOG.warn(
+                        "a batch of {} for {}-{} was refused: {}; {} more invalid batches were not logged",
+                        client,
+                        topic,
+                        partition,
+                        why.replaceAll("\\p{Cntrl}", "?"),
+                        leftOut));
+    }
+}

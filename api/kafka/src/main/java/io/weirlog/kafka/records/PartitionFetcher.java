@@ -1,0 +1,255 @@
+package io.weirlog.kafka.records;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.KafkaErrors;
+import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.RequestedTopic;
+import io.weirlog.kafka.api.SliceRecords;
+import io.weirlog.log.LogSlice;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.consume.IsolationLevel;
+import io.weirlog.server.consume.PartitionRead;
+import io.weirlog.server.consume.PartitionReads;
+import io.weirlog.server.consume.PreferredReplicas;
+import io.weirlog.server.consume.ReadOutcome;
+import io.weirlog.server.consume.ReadRefusal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/// Reads single partitions for one Fetch request.
+public final class PartitionFetcher {
+    /// A smaller slice is copied into the answer: one call to the system for the whole answer instead of three.
+    private static final int COPIED_SLICE_BYTES_MAX = 16 * 1024;
+    /// Slices beyond this many bytes of an answer stay in their files until the connection takes them.
+    private static final int COPIED_BYTES_MAX = 64 * 1024;
+
+    private static final byte READ_COMMITTED = 1;
+    private static final long UNKNOWN_OFFSET = -1;
+    /// From this version on, who is at the wrong broker is told of the right one.
+    private static final int LEADERS_SINCE = 12;
+    /// From this version on, also where that one is (KIP-951).
+    private static final int ENDPOINTS_SINCE = 16;
+
+    private final Sources sources;
+    private final FetchRequestData request;
+    private final IsolationLevel isolation;
+    private final short version;
+    /// Those that the answer names. Partitions are answered on several threads.
+    private final Map<BrokerId, ClusterView.Leader> leaders = new ConcurrentHashMap<>();
+
+    /// What partitions are read with.
+    public record Sources(
+            PartitionLookup partitions, ClusterView cluster, PartitionReads reads, PreferredReplicas preferred) {}
+
+    PartitionFetcher(Sources sources, FetchRequestData request, short version) {
+        this.sources = sources;
+        this.request = request;
+        this.isolation = request.isolationLevel() == READ_COMMITTED
+                ? IsolationLevel.READ_COMMITTED
+                : IsolationLevel.READ_UNCOMMITTED;
+        this.version = version;
+    }
+
+    /// The room in one answer.
+    ///
+    /// @param bytesMax of the whole answer
+    /// @param bytesFound in the partitions before
+    record Room(long bytesMax, long bytesFound) {
+        long bytesLeft() {
+            return bytesMax - bytesFound;
+        }
+
+        /// Then the first batch comes whole, however large it is. Its reader would never get beyond it otherwise.
+        boolean isUnused() {
+            return bytesFound == 0;
+        }
+
+        /// The bound is for the sum of the answer: a client may ask for thousands of partitions, and not read.
+        boolean allowsCopy(LogSlice slice) {
+            return slice.length() <= COPIED_SLICE_BYTES_MAX && bytesFound + slice.length() <= COPIED_BYTES_MAX;
+        }
+    }
+
+    RequestedTopic topic(FetchTopic wanted) {
+        return sources.partitions().topic(wanted.topicId(), wanted.topic());
+    }
+
+    /// Reads as many whole batches as there is room for.
+    ///
+    /// @return complete if there is data
+    CompletableFuture<FetchedPartition> fetch(RequestedTopic topic, FetchPartition wanted, Room room) {
+        var found = topic.partition(wanted.partition());
+        if (found.isEmpty()) {
+            return CompletableFuture.completedFuture(failed(wanted, topic.unknown()));
+        }
+        var id = found.get();
+        var stale = sources.partitions().epochError(id, wanted.currentLeaderEpoch());
+        if (stale != Errors.NONE) {
+            return CompletableFuture.completedFuture(failed(id, wanted, stale));
+        }
+        var nearer = nearer(id, wanted.fetchOffset());
+        if (nearer.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    atOnce(answer(wanted).setPreferredReadReplica(nearer.get().value())));
+        }
+        var bytesMax = Math.clamp(room.bytesLeft(), 0, Math.max(0, wanted.partitionMaxBytes()));
+        var lastEpoch = wanted.lastFetchedEpoch() < 0
+                ? Optional.<LeaderEpoch>empty()
+                : Optional.of(new LeaderEpoch(wanted.lastFetchedEpoch()));
+        var read = new PartitionRead(
+                id,
+                wanted.fetchOffset(),
+                lastEpoch,
+                bytesMax,
+                isolation,
+                !request.rackId().isEmpty());
+        return sources.reads().read(read).thenApply(outcome -> switch (outcome) {
+            case ReadOutcome.Data data ->
+                data(id, wanted, data, room, room.isUnused() || data.slice().length() <= bytesMax);
+            case ReadOutcome.Refused(var refusal) -> refused(id, wanted, refusal);
+        });
+    }
+
+    /// A follower in the reader's rack. Empty for an offset outside the log: a follower would send the reader back.
+    private Optional<BrokerId> nearer(TopicPartition id, long offset) {
+        if (request.rackId().isEmpty()) {
+            return Optional.empty();
+        }
+        var isReadable = sources.partitions().view(id) instanceof PartitionView.Leading leading
+                && offset >= leading.log().logStartOffset().value()
+                && offset <= leading.highWatermark().value();
+        return isReadable
+                ? sources.preferred()
+                        .in(request.rackId(), id)
+                        .map(replica -> new BrokerId(replica.getBrokerId()))
+                        .filter(broker -> sources.cluster().endpoint(broker).isPresent())
+                : Optional.empty();
+    }
+
+    private static PartitionData answer(FetchPartition wanted) {
+        return new PartitionData()
+                .setPartitionIndex(wanted.partition())
+                .setHighWatermark(UNKNOWN_OFFSET)
+                .setRecords(MemoryRecords.EMPTY);
+    }
+
+    private static FetchedPartition failed(FetchPartition wanted, Errors error) {
+        return atOnce(answer(wanted).setErrorCode(error.code()));
+    }
+
+    private static FetchedPartition atOnce(PartitionData answer) {
+        return new FetchedPartition(answer, Optional.empty(), Optional.empty());
+    }
+
+    private FetchedPartition data(
+            TopicPartition id, FetchPartition wanted, ReadOutcome.Data data, Room room, boolean fits) {
+        var answer = answer(wanted)
+                .setHighWatermark(data.toldWatermark().value())
+                .setLastStableOffset(data.lastStableOffset().value())
+                .setLogStartOffset(data.logStartOffset().value());
+        var readableEnd = isolation == IsolationLevel.READ_COMMITTED ? data.lastStableOffset() : data.highWatermark();
+        // The reader gets the rest by asking again, not by waiting for new records.
+        var more = data.slice().isEmpty() || (fits && !data.slice().nextOffset().isBefore(readableEnd))
+                ? Optional.of(new FetchedPartition.More(id, readableEnd, isolation))
+                : Optional.<FetchedPartition.More>empty();
+        if (!fits || data.slice().isEmpty()) {
+            data.slice().close();
+            return new FetchedPartition(answer, Optional.empty(), more);
+        }
+        if (isolation == IsolationLevel.READ_COMMITTED) {
+            answer.setAbortedTransactions(data.aborted().stream()
+                    .map(aborted -> new AbortedTransaction()
+                            .setProducerId(aborted.producerId())
+                            .setFirstOffset(aborted.firstOffset()))
+                    .toList());
+        }
+        if (!room.allowsCopy(data.slice())) {
+            return new FetchedPartition(
+                    answer.setRecords(new SliceRecords(data.slice())), Optional.of(data.slice()), more);
+        }
+        try {
+            return new FetchedPartition(answer.setRecords(copy(data.slice())), Optional.empty(), more);
+        } catch (IOException e) {
+            sources.reads().logFailure(id, e);
+            return unreadable(id, wanted);
+        }
+    }
+
+    /// Clients repeat such a fetch at once. So a leader holds the error back like an empty answer, until another
+    /// partition has records, its role ends or the fetch's time is over.
+    private FetchedPartition unreadable(TopicPartition id, FetchPartition wanted) {
+        var never = new FetchedPartition.More(id, new Offset(Long.MAX_VALUE), isolation);
+        return new FetchedPartition(
+                answer(wanted).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()),
+                Optional.empty(),
+                sources.partitions().view(id) instanceof PartitionView.Leading ? Optional.of(never) : Optional.empty());
+    }
+
+    private static MemoryRecords copy(LogSlice slice) throws IOException {
+        try (slice) {
+            var bytes = ByteBuffer.allocate(slice.length());
+            slice.copyTo(bytes);
+            return MemoryRecords.readableRecords(bytes.flip());
+        }
+    }
+
+    private FetchedPartition refused(TopicPartition id, FetchPartition wanted, ReadRefusal refusal) {
+        if (refusal instanceof ReadRefusal.Truncated(var epoch, var endOffset)) {
+            // Only who named an epoch hears this, and knows the field.
+            return atOnce(answer(wanted)
+                    .setDivergingEpoch(
+                            new EpochEndOffset().setEpoch(epoch.value()).setEndOffset(endOffset.value())));
+        }
+        return refusal instanceof ReadRefusal.Unreadable
+                ? unreadable(id, wanted)
+                : failed(id, wanted, KafkaErrors.ofFetch(refusal, version));
+    }
+
+    /// Names the leader if the reader has to look for it.
+    private FetchedPartition failed(TopicPartition id, FetchPartition wanted, Errors error) {
+        var failed = failed(wanted, error);
+        if (version >= LEADERS_SINCE
+                && (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH)) {
+            sources.cluster().leader(id).ifPresent(leader -> {
+                leaders.put(leader.id(), leader);
+                failed.answer()
+                        .setCurrentLeader(new LeaderIdAndEpoch()
+                                .setLeaderId(leader.id().value())
+                                .setLeaderEpoch(leader.epoch().value()));
+            });
+        }
+        return failed;
+    }
+
+    /// Adds the addresses of the leaders that the answer names.
+    void addEndpoints(FetchResponseData answer) {
+        if (version >= ENDPOINTS_SINCE) {
+            leaders.values()
+                    .forEach(leader -> answer.nodeEndpoints()
+                            .add(new NodeEndpoint()
+                                    .setNodeId(leader.id().value())
+                                    .setHost(leader.endpoint().host())
+                                    .setPort(leader.endpoint().port())
+                                    .setRack(leader.rack().orElse(null))));
+        }
+    }
+}

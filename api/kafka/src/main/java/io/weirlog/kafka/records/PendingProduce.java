@@ -1,0 +1,197 @@
+package io.weirlog.kafka.records;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.KafkaErrors;
+import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.log.BatchCheckResult;
+import io.weirlog.record.TimestampType;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.produce.BatchOutcome;
+import io.weirlog.server.produce.BatchRefusal;
+import io.weirlog.server.request.ClientIdentity;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The answer to one Produce request, as the results of its batches come in: in any order, on any thread.
+final class PendingProduce {
+    /// From this version on, who is at the wrong broker is told of the right one (KIP-951).
+    private static final int LEADERS_SINCE = 10;
+    /// In this version a batch outside a transaction lets the producer abort and continue. Later ones open it.
+    private static final int ABORTABLE_IN = 11;
+
+    private final PartitionLookup partitions;
+    private final ClusterView cluster;
+    private final InvalidBatchLog invalid;
+    private final Acks acks;
+    private final ClientIdentity client;
+    private final short version;
+    private final ProduceResponseData data = new ProduceResponseData();
+    /// One more than there are results to come, until all are expected.
+    private final AtomicInteger missing = new AtomicInteger(1);
+
+    private final CompletableFuture<Reply> reply = new CompletableFuture<>();
+
+    PendingProduce(
+            PartitionLookup partitions,
+            ClusterView cluster,
+            InvalidBatchLog invalid,
+            Acks acks,
+            RequestContext context) {
+        this.partitions = partitions;
+        this.cluster = cluster;
+        this.invalid = invalid;
+        this.acks = acks;
+        this.client = context.client();
+        this.version = context.version();
+    }
+
+    void add(TopicProduceResponse topic) {
+        data.responses().add(topic);
+    }
+
+    /// Waits for what becomes of one batch.
+    Expected expect(String topic, TopicPartition id, PartitionProduceResponse response) {
+        missing.incrementAndGet();
+        return new Expected(topic, id, response);
+    }
+
+    /// All are expected.
+    CompletableFuture<Reply> whole() {
+        oneLess();
+        return reply;
+    }
+
+    private void oneLess() {
+        if (missing.decrementAndGet() == 0) {
+            reply.complete(reply());
+        }
+    }
+
+    private Reply reply() {
+        if (acks != Acks.NONE) {
+            return Reply.of(data);
+        }
+        return data.responses().stream()
+                .flatMap(topic -> topic.partitionResponses().stream()
+                        .filter(response -> response.errorCode() != Errors.NONE.code())
+                        .map(response -> topic.name() + "-" + response.index() + ": "
+                                + Errors.forCode(response.errorCode()).name()))
+                .findFirst()
+                .<Reply>map(failure -> new Reply.End("it wants no answers (acks=0), and an append failed: " + failure))
+                .orElseGet(Reply.Silence::new);
+    }
+
+    /// One batch whose outcome has yet to come.
+    final class Expected {
+        private final String topic;
+        private final TopicPartition id;
+        private final PartitionProduceResponse response;
+
+        private Expected(String topic, TopicPartition id, PartitionProduceResponse response) {
+            this.topic = topic;
+            this.id = id;
+            this.response = response;
+        }
+
+        void told(BatchOutcome outcome) {
+            switch (outcome) {
+                case BatchOutcome.Refused(var refusal) -> refused(refusal);
+                case BatchOutcome.Decided(AppendResult.Appended appended) ->
+                    appended(appended.baseOffset().value(), appended.appendTimeMillis());
+                case BatchOutcome.Decided(AppendResult.Repeated repeated) ->
+                    repeated.first()
+                            .ifPresentOrElse(
+                                    first -> appended(first.baseOffset().value(), first.appendTimeMillis()),
+                                    // A sequence may start anywhere at this port, so the batch may never have come.
+                                    () -> failed(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
+                case BatchOutcome.Decided(AppendResult.NotAppended(var refusal)) -> {
+                    failed(
+                            refusal instanceof AppendRefusal.TransactionNotOpen && version == ABORTABLE_IN
+                                    ? Errors.TRANSACTION_ABORTABLE
+                                    : KafkaErrors.of(refusal));
+                    if (refusal instanceof AppendRefusal.Importing) {
+                        response.setErrorMessage("the topic is closed to writers while records are copied into it");
+                    }
+                }
+                case BatchOutcome.Decided(AppendResult.Unknown unknown) -> failed(KafkaErrors.of(unknown.cause()));
+            }
+            oneLess();
+        }
+
+        /// In place of an outcome, for records that are refused before an append begins.
+        void rejected(Errors error, String why) {
+            invalid.report(client, topic, id.partition(), why);
+            response.setErrorCode(error.code()).setErrorMessage(why);
+            oneLess();
+        }
+
+        private void appended(long baseOffset, long appendTimeMillis) {
+            response.setBaseOffset(baseOffset);
+            if (partitions.view(id) instanceof PartitionView.Leading leading) {
+                response.setLogStartOffset(leading.log().logStartOffset().value());
+                if (leading.log().config().timestampType() == TimestampType.LOG_APPEND_TIME) {
+                    response.setLogAppendTimeMs(appendTimeMillis);
+                }
+            }
+        }
+
+        private void refused(BatchRefusal refusal) {
+            failed(KafkaErrors.of(refusal));
+            if (refusal
+                    instanceof BatchRefusal.InvalidBatch(BatchCheckResult.Invalid(var _, var message, var records))) {
+                invalid.report(client, topic, id.partition(), message);
+                // Clients tell the application of each record by itself.
+                response.setErrorMessage(message)
+                        .setRecordErrors(records.stream()
+                                .map(record -> new BatchIndexAndErrorMessage()
+                                        .setBatchIndex(record.index())
+                                        .setBatchIndexErrorMessage(record.message()))
+                                .toList());
+            }
+        }
+
+        private void failed(Errors error) {
+            response.setErrorCode(error.code());
+            // A producer that is not known any more begins anew only if it is told where the log begins.
+            if (partitions.view(id) instanceof PartitionView.Leading leading) {
+                response.setLogStartOffset(leading.log().logStartOffset().value());
+            }
+            if (error == Errors.NOT_LEADER_OR_FOLLOWER && version >= LEADERS_SINCE) {
+                tellLeader();
+            }
+        }
+
+        private void tellLeader() {
+            cluster.leader(id).ifPresent(leader -> {
+                var broker = leader.id().value();
+                response.setCurrentLeader(new LeaderIdAndEpoch()
+                        .setLeaderId(broker)
+                        .setLeaderEpoch(leader.epoch().value()));
+                synchronized (data) {
+                    // Java's producers fail if a broker is there twice.
+                    if (data.nodeEndpoints().find(broker) == null) {
+                        data.nodeEndpoints()
+                                .add(new NodeEndpoint()
+                                        .setNodeId(broker)
+                                        .setHost(leader.endpoint().host())
+                                        .setPort(leader.endpoint().port())
+                                        .setRack(leader.rack().orElse(null)));
+                    }
+                }
+            });
+        }
+    }
+}

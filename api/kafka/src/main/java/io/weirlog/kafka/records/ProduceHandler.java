@@ -1,0 +1,223 @@
+package io.weirlog.kafka.records;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ConfigOrigin;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.produce.BatchAppend;
+import io.weirlog.server.produce.BatchAppends;
+import io.weirlog.server.produce.BatchOutcome;
+import io.weirlog.server.request.TopicLookup;
+import io.weirlog.wire.ReceivedPayload;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/// Appends the batches of Produce requests, which stay in the memory that the request came in.
+public final class ProduceHandler {
+    private static final int TIMEOUT_MILLIS_DEFAULT = 30_000;
+    private static final int TIMEOUT_MILLIS_MAX = 3_600_000;
+    private static final long UNKNOWN_OFFSET = -1;
+    /// From this version on a batch makes its partition a part of the transaction. Before, AddPartitionsToTxn does.
+    private static final int JOINS_SINCE = 12;
+
+    /// Of all batches in a request.
+    private record Terms(Acks acks, long deadlineNanos, Optional<String> transactionalId) {}
+
+    private final PartitionLookup partitions;
+    private final ClusterView cluster;
+    private final BatchAppends appends;
+    private final ReplicationClock clock;
+    private final IntSupplier batchBytesMax;
+    private final InvalidBatchLog invalid = new InvalidBatchLog();
+    private final FirstBatches firstBatches = new FirstBatches();
+
+    /// @param batchBytesMax see [#batchBytesMax(NodeConfig, TopicLookup)]
+    public ProduceHandler(
+            PartitionLookup partitions,
+            ClusterView cluster,
+            BatchAppends appends,
+            ReplicationClock clock,
+            IntSupplier batchBytesMax) {
+        this.batchBytesMax = batchBytesMax;
+        this.partitions = partitions;
+        this.cluster = cluster;
+        this.appends = appends;
+        this.clock = clock;
+    }
+
+    /// The node's limit for batches, beside the topic's. `max.request.bytes` is one if an operator has set it, or
+    /// while followers may be unable to copy a larger batch.
+    public static IntSupplier batchBytesMax(NodeConfig config, TopicLookup topics) {
+        var isSet = config.settings().stream()
+                .anyMatch(setting -> setting.key().equals(ConfigKeys.MAX_REQUEST_BYTES.name())
+                        && !(setting.origin() instanceof ConfigOrigin.Default));
+        return () -> isSet || !Feature.LARGE_BATCHES.isIn(topics.image().featureLevel())
+                ? config.limits().maxRequestBytes()
+                : Integer.MAX_VALUE;
+    }
+
+    public CompletableFuture<Reply> produce(ProduceRequestData request, RequestContext context) {
+        var acks = acks(request.acks());
+        // No transaction has the empty id, so it stands for none.
+        var transactionalId = Optional.ofNullable(request.transactionalId()).filter(id -> !id.isEmpty());
+        if (transactionalId.isPresent() && acks != Acks.ALL) {
+            throw Errors.INVALID_REQUIRED_ACKS.exception(
+                    "a transaction needs acks=all: else it could be committed without these records");
+        }
+        var answer = new PendingProduce(partitions, cluster, invalid, acks, context);
+        var deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(acks, request.timeoutMs()));
+        var terms = new Terms(acks, deadlineNanos, transactionalId);
+        for (var topic : request.topicData()) {
+            var named = partitions.topic(topic.topicId(), topic.name());
+            var told = new TopicProduceResponse()
+                    .setTopicId(topic.topicId())
+                    .setName(named.found().map(TopicImage::name).orElse(topic.name()));
+            answer.add(told);
+            for (var data : topic.partitionData()) {
+                var response =
+                        new PartitionProduceResponse().setIndex(data.index()).setBaseOffset(UNKNOWN_OFFSET);
+                told.partitionResponses().add(response);
+                var id = named.partition(data.index());
+                var asked = new FirstBatches.Partition(topic.topicId(), topic.name(), data.index());
+                if (id.isEmpty()) {
+                    response.setErrorCode(named.unknown().code());
+                    awaitIfFirst(asked, bytes(data));
+                } else {
+                    offer(id.get(), asked, bytes(data), terms, context, answer.expect(told.name(), id.get(), response));
+                }
+            }
+        }
+        return answer.whole();
+    }
+
+    /// As with Kafka's brokers, the client's timeout counts for replication only: an append that does not wait for
+    /// replicas is not refused for it.
+    private static int timeoutMillis(Acks acks, int wanted) {
+        var given = wanted <= 0 ? TIMEOUT_MILLIS_DEFAULT : Math.min(wanted, TIMEOUT_MILLIS_MAX);
+        return acks == Acks.ALL ? given : Math.max(given, TIMEOUT_MILLIS_DEFAULT);
+    }
+
+    private static Acks acks(short acks) {
+        return switch (acks) {
+            case -1 -> Acks.ALL;
+            case 0 -> Acks.NONE;
+            case 1 -> Acks.LEADER;
+            default -> throw Errors.INVALID_REQUIRED_ACKS.exception("acks are -1, 0 or 1, not " + acks);
+        };
+    }
+
+    private static ByteBuffer bytes(PartitionProduceData data) {
+        return (data.records() instanceof MemoryRecords records ? records : MemoryRecords.EMPTY).buffer();
+    }
+
+    /// The header of a batch that has a producer.
+    private static Optional<RecordBatch> sequenced(ByteBuffer batch) {
+        return batch.remaining() < BatchFormat.HEADER_BYTES
+                ? Optional.empty()
+                : Optional.of(RecordBatch.of(batch)).filter(RecordBatch::hasProducer);
+    }
+
+    /// A producer may learn of a new partition before this broker does, and then sends its first batch again.
+    private void awaitIfFirst(FirstBatches.Partition unknown, ByteBuffer batch) {
+        if (unknown.topic().length() <= MetadataLimits.TOPIC_NAME_CHARS_MAX) {
+            sequenced(batch)
+                    .filter(header -> header.baseSequence() == 0)
+                    .ifPresent(header -> firstBatches.arrived(unknown, header, clock.nanoTime()));
+        }
+    }
+
+    /// Appends the bytes if they are one batch. One that is cut short fails the checks that all batches go through.
+    private void offer(
+            TopicPartition id,
+            FirstBatches.Partition asked,
+            ByteBuffer bytes,
+            Terms terms,
+            RequestContext context,
+            PendingProduce.Expected expected) {
+        if (isOldFormat(bytes)) {
+            expected.rejected(
+                    Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT,
+                    "the message formats before Kafka 0.11 (magic 0 and 1) are not supported, only magic 2 is");
+        } else if (!bytes.hasRemaining() || isSeveral(bytes)) {
+            expected.rejected(Errors.INVALID_RECORD, "a partition's records are one batch, no less and no more");
+        } else if (bytes.remaining() > batchBytesMax.getAsInt()) {
+            expected.rejected(
+                    Errors.MESSAGE_TOO_LARGE,
+                    "the batch has " + bytes.remaining() + " bytes, max.request.bytes is " + batchBytesMax.getAsInt());
+        } else {
+            append(id, asked, bytes, terms, context, expected);
+        }
+    }
+
+    /// All formats have their magic byte at the same place. It is checked first, because old messages look like
+    /// several batches, or like one that is cut short, which producers would send again.
+    private static boolean isOldFormat(ByteBuffer bytes) {
+        return bytes.remaining() > BatchFormat.MAGIC_AT
+                && Byte.toUnsignedInt(bytes.get(bytes.position() + BatchFormat.MAGIC_AT)) < BatchFormat.MAGIC;
+    }
+
+    private static boolean isSeveral(ByteBuffer bytes) {
+        return bytes.remaining() >= BatchFormat.PREFIX_BYTES
+                && bytes.getInt(bytes.position() + BatchFormat.LENGTH_AT)
+                        < bytes.remaining() - BatchFormat.PREFIX_BYTES;
+    }
+
+    private void append(
+            TopicPartition id,
+            FirstBatches.Partition asked,
+            ByteBuffer batch,
+            Terms terms,
+            RequestContext context,
+            PendingProduce.Expected expected) {
+        var joins = context.version() >= JOINS_SINCE;
+        Consumer<BatchOutcome> outcomes = expected::told;
+        var startsAnywhere = false;
+        var sequenced = sequenced(batch);
+        if (sequenced.isPresent()) {
+            var header = sequenced.get();
+            if (header.baseSequence() == 0) {
+                outcomes = firstBatches.arrived(asked, header, clock.nanoTime()).andThen(outcomes);
+            } else {
+                // A producer whose batches join their transaction begins each transaction at sequence 0.
+                startsAnywhere = !(joins && header.isTransactional())
+                        && !firstBatches.isAwaited(asked, header, clock.nanoTime());
+            }
+        }
+        context.frame().retain();
+        var payload = ReceivedPayload.of(batch, context.frame()::release);
+        appends.append(
+                new BatchAppend(
+                        id,
+                        payload,
+                        terms.acks(),
+                        Optional.empty(),
+                        false,
+                        terms.deadlineNanos(),
+                        Optional.of(context.client()),
+                        terms.transactionalId(),
+                        joins,
+                        startsAnywhere),
+                outcomes);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.kafka.records;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package io.weirlog.kafka.transaction;
+
+import io.weirlog.server.transaction.core.RefusalReason;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Maps the refusals of transactions' coordinators to Kafka's errors. Clients act on the error code alone.
+final class TransactionErrors {
+    private TransactionErrors() {}
+
+    /// What the version of an API has words for.
+    ///
+    /// @param hasFenced PRODUCER_FENCED: older clients know INVALID_PRODUCER_EPOCH only
+    /// @param hasAbortable TRANSACTION_ABORTABLE: the client aborts, and goes on with the next transaction
+    record Words(boolean hasFenced, boolean hasAbortable) {}
+
+    static Errors of(RefusalReason reason, Words words) {
+        return switch (reason) { // No default: a new reason must not compile until it has a word.
+            case UNKNOWN_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
+            case FENCED -> fenced(words);
+            // Clients without that word keep their epoch, and the abort has taken it from them.
+            case ABORTED -> words.hasAbortable() ? Errors.TRANSACTION_ABORTABLE : fenced(words);
+            case NOT_OPEN, ENDED_OTHERWISE -> Errors.INVALID_TXN_STATE;
+            case ENDING, IN_PROGRESS -> Errors.CONCURRENT_TRANSACTIONS;
+            case INVALID_TIMEOUT -> Errors.INVALID_TRANSACTION_TIMEOUT;
+            case INVALID_ID, INVALID_REQUEST, OTHER_REQUEST -> Errors.INVALID_REQUEST;
+            case UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            case LIMIT_REACHED -> Errors.POLICY_VIOLATION;
+            // After this one clients of all versions ask again.
+            case NO_PRODUCER_ID, COORDINATOR_LOADING, BUSY, SHARE_FULL -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
+        };
+    }
+
+    static Errors fenced(Words words) {
+        return words.hasFenced() ? Errors.PRODUCER_FENCED : Errors.INVALID_PRODUCER_EPOCH;
+    }
+
+    /// The error for one of several things. Other exceptions are bugs: they are thrown on, and fail the whole request.
+    static Errors of(Throwable failure) {
+        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof ApiException meant) {
+            return Errors.forException(meant);
+        }
+        throw new CompletionException(cause);
+    }
+}

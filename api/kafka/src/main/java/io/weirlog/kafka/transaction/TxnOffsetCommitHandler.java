@@ -1,0 +1,151 @@
+package io.weirlog.kafka.transaction;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.group.GroupCalls;
+import io.weirlog.kafka.group.GroupErrors;
+import io.weirlog.kafka.group.OffsetCommitHandler;
+import io.weirlog.server.group.LocalGroups;
+import io.weirlog.server.group.core.ClassicRequest;
+import io.weirlog.server.group.core.GroupId;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.GroupRequest;
+import io.weirlog.server.group.core.MemberId;
+import io.weirlog.server.produce.OpenTransactions.Confirmation;
+import io.weirlog.server.request.TopicLookup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Commits offsets of groups together with transactions. The transaction's coordinator is asked first whether it is
+/// open.
+final class TxnOffsetCommitHandler {
+    /// From this version on the request makes the group a part of the transaction. Before, AddOffsetsToTxn does.
+    private static final int JOINS_SINCE = 5;
+    /// From this version on clients know the error after which they abort, and go on with the next transaction.
+    private static final int ABORTABLE_SINCE = 4;
+
+    private final TopicLookup topics;
+    private final PartitionLookup partitions;
+    private final LocalGroups local;
+    private final GroupCalls groups;
+
+    TxnOffsetCommitHandler(TopicLookup topics, PartitionLookup partitions, LocalGroups local, GroupCalls groups) {
+        this.topics = topics;
+        this.partitions = partitions;
+        this.local = local;
+        this.groups = groups;
+    }
+
+    CompletableFuture<Reply> commit(TxnOffsetCommitRequestData request, RequestContext context) {
+        var names = request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(one -> new TopicLookup.Named(
+                                topic.name(), ByteString.EMPTY, OptionalInt.of(one.partitionIndex()))))
+                .toList();
+        return topics.onceKnown(names).thenCompose(_ -> commitKnown(request, context));
+    }
+
+    private CompletableFuture<Reply> commitKnown(TxnOffsetCommitRequestData request, RequestContext context) {
+        var version = context.version();
+        var answer = new TxnOffsetCommitResponseData();
+        List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
+        List<TxnOffsetCommitResponsePartition> responses = new ArrayList<>();
+        for (var topic : request.topics()) {
+            var told = new TxnOffsetCommitResponseTopic().setName(topic.name());
+            answer.topics().add(told);
+            for (var wanted : topic.partitions()) {
+                var response = new TxnOffsetCommitResponsePartition().setPartitionIndex(wanted.partitionIndex());
+                told.partitions().add(response);
+                var offset = offset(topic.name(), wanted);
+                if (offset.isPresent()) {
+                    offsets.add(offset.get());
+                    responses.add(response);
+                } else {
+                    response.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+                }
+            }
+        }
+        if (offsets.isEmpty()) {
+            return Reply.now(answer);
+        }
+        return local.confirm(
+                        request.transactionalId(),
+                        request.producerId(),
+                        request.producerEpoch(),
+                        new GroupId(request.groupId()),
+                        version >= JOINS_SINCE)
+                .thenCompose(confirmation -> switch (confirmation) {
+                    case Confirmation.Open(var number) ->
+                        commit(
+                                groups.from(context),
+                                request,
+                                offsets,
+                                new GroupRequest.Transaction(request.producerId(), number));
+                    case Confirmation.NotOpen() ->
+                        throw (version >= ABORTABLE_SINCE
+                                        ? Errors.TRANSACTION_ABORTABLE
+                                        : Errors.INVALID_PRODUCER_EPOCH)
+                                .exception("the transaction is not open, or was aborted for its timeout");
+                    case Confirmation.Fenced _ -> throw Errors.INVALID_PRODUCER_EPOCH.exception();
+                    case Confirmation.Unavailable(var why) -> throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(why);
+                })
+                .thenApply(reply -> {
+                    var results =
+                            ((GroupReply.PartitionResults) reply).results().iterator();
+                    for (var response : responses) {
+                        results.next()
+                                .ifPresent(refused -> response.setErrorCode(
+                                        GroupErrors.of(refused.reason()).code()));
+                    }
+                    return Reply.of(answer);
+                });
+    }
+
+    private Optional<GroupRequest.OffsetCommit> offset(String topic, TxnOffsetCommitRequestPartition wanted) {
+        var epoch = wanted.committedLeaderEpoch();
+        return partitions
+                .find(topic, wanted.partitionIndex())
+                .map(id -> new GroupRequest.OffsetCommit(
+                        id,
+                        wanted.committedOffset(),
+                        epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch),
+                        Objects.requireNonNullElse(wanted.committedMetadata(), "")));
+    }
+
+    /// The request does not say which kind of group it is for: it is tried as a classic member's first.
+    private static CompletableFuture<GroupReply> commit(
+            GroupCalls groups,
+            TxnOffsetCommitRequestData request,
+            List<GroupRequest.OffsetCommit> offsets,
+            GroupRequest.Transaction transaction) {
+        var group = new GroupId(request.groupId());
+        var member = new MemberId(request.memberId());
+        var epoch = request.generationIdOrMemberEpoch();
+        var by = OffsetCommitHandler.committer(member, epoch, request.groupInstanceId());
+        return groups.ask(new ClassicRequest.Commit(group, by, offsets, Optional.of(transaction)))
+                .exceptionallyCompose(failure -> {
+                    var error = GroupErrors.of(failure);
+                    return epoch >= 0 && error instanceof UnknownMemberIdException
+                            ? groups.ask(new GroupRequest.CommitOffsets(
+                                    group,
+                                    Optional.of(new GroupRequest.MemberRef(member, epoch)),
+                                    offsets,
+                                    Optional.empty(),
+                                    Optional.of(transaction)))
+                            : CompletableFuture.failedFuture(error);
+                });
+    }
+}

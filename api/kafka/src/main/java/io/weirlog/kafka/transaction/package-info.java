@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.kafka.transaction;
+
+import org.jspecify.annotations.NullMarked;

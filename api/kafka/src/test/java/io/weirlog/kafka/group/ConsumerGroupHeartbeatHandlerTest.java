@@ -1,0 +1,191 @@
+package io.weirlog.kafka.group;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.kafka.GroupSamples;
+import io.weirlog.kafka.KafkaSetup;
+import io.weirlog.kafka.Samples;
+import io.weirlog.kafka.Wire;
+import io.weirlog.server.fixture.TestNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Members whose coordinator assigns, as they are on the wire: they say only what has changed.
+@Timeout(60)
+class ConsumerGroupHeartbeatHandlerTest {
+    private static final AtomicInteger GROUPS = new AtomicInteger();
+
+    private static TestNode common;
+
+    private final String group = "readers-" + GROUPS.incrementAndGet();
+    private TestNode node;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        common = KafkaSetup.in(folder).start();
+        prepare(common);
+    }
+
+    private static void prepare(TestNode node) throws Exception {
+        node.create(Samples.TOPIC, 2);
+        node.create("another", 1);
+        GroupSamples.make(node);
+    }
+
+    @BeforeEach
+    void useTheCommonNode() {
+        node = common;
+    }
+
+    @AfterEach
+    void stopOwnNode() {
+        if (!node.equals(common)) {
+            node.close();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        common.close();
+    }
+
+    private ConsumerGroupHeartbeatRequestData first(String member) {
+        return beat(member, 0)
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicNames(List.of(Samples.TOPIC))
+                .setTopicPartitions(List.of());
+    }
+
+    /// Says nothing but that the member is there.
+    private ConsumerGroupHeartbeatRequestData beat(String member, int epoch) {
+        return new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId(member)
+                .setMemberEpoch(epoch);
+    }
+
+    private ConsumerGroupHeartbeatResponseData send(ConsumerGroupHeartbeatRequestData request) throws IOException {
+        try (var client = Wire.to(node)) {
+            return ((ConsumerGroupHeartbeatResponse) client.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request)).data();
+        }
+    }
+
+    private ConsumerGroupHeartbeatResponseData ask(ConsumerGroupHeartbeatRequestData request) throws IOException {
+        var answer = send(request);
+        assertEquals(Errors.NONE.code(), answer.errorCode(), answer::toString);
+        return answer;
+    }
+
+    private Errors refused(ConsumerGroupHeartbeatRequestData request) throws IOException {
+        var answer = send(request);
+        assertTrue(!answer.errorMessage().isEmpty());
+        return Errors.forCode(answer.errorCode());
+    }
+
+    /// Empty if the answer says nothing of it.
+    private static Optional<Integer> assigned(ConsumerGroupHeartbeatResponseData answer) {
+        return Optional.ofNullable(answer.assignment())
+                .map(assignment -> assignment.topicPartitions().stream()
+                        .mapToInt(topic -> topic.partitions().size())
+                        .sum());
+    }
+
+    @Test
+    void hearsOnlyWhatIsNew() throws IOException {
+        var joined = ask(first("one"));
+        assertEquals(Optional.of(2), assigned(joined));
+        var again = ask(beat("one", joined.memberEpoch()));
+        assertEquals(Optional.empty(), assigned(again));
+        assertEquals(joined.memberEpoch(), again.memberEpoch());
+        var more = ask(beat("one", joined.memberEpoch()).setSubscribedTopicNames(List.of(Samples.TOPIC, "another")));
+        assertEquals(Optional.of(3), assigned(more));
+        assertEquals(
+                Optional.of(0), assigned(ask(beat("one", more.memberEpoch()).setSubscribedTopicNames(List.of()))));
+    }
+
+    /// The next member gets a partition once the first one has said that it has let go of it.
+    @Test
+    void passesPartitionsOn() throws IOException {
+        var one = ask(first("one"));
+        var all = one.assignment().topicPartitions().getFirst();
+        ask(beat("one", one.memberEpoch()).setTopicPartitions(List.of(owned(all.partitions(), one))));
+        var other = ask(first("other"));
+        assertEquals(Optional.of(0), assigned(other));
+        var less = ask(beat("one", one.memberEpoch()));
+        assertEquals(Optional.of(1), assigned(less));
+        assertEquals(Optional.empty(), assigned(ask(beat("other", other.memberEpoch()))), "it is not let go yet");
+        var left = less.assignment().topicPartitions().getFirst().partitions();
+        ask(beat("one", less.memberEpoch()).setTopicPartitions(List.of(owned(left, less))));
+        assertEquals(Optional.of(1), assigned(ask(beat("other", other.memberEpoch()))));
+    }
+
+    private static TopicPartitions owned(List<Integer> partitions, ConsumerGroupHeartbeatResponseData told) {
+        return new TopicPartitions()
+                .setTopicId(told.assignment().topicPartitions().getFirst().topicId())
+                .setPartitions(partitions);
+    }
+
+    @Test
+    void leavesForGoodOrForAWhile() throws IOException {
+        var one = ask(first("one").setInstanceId("static"));
+        assertEquals(-2, ask(beat("one", -2).setInstanceId("static")).memberEpoch());
+        var next = ask(first("next").setInstanceId("static"));
+        assertEquals(Optional.of(2), assigned(next), "they waited for it");
+        assertEquals(
+                Errors.FENCED_INSTANCE_ID,
+                refused(beat("one", one.memberEpoch()).setInstanceId("static")));
+        assertEquals(-1, ask(beat("next", -1).setInstanceId("static")).memberEpoch());
+        assertEquals(Errors.UNKNOWN_MEMBER_ID, refused(beat("next", next.memberEpoch())));
+        assertEquals(Optional.of(2), assigned(ask(first("other"))));
+    }
+
+    /// The next coordinator has heard nothing from the member yet.
+    @Test
+    void goesOnAfterARestart(@TempDir Path folder) throws Exception {
+        node = KafkaSetup.in(folder).start();
+        prepare(node);
+        var one = ask(first("one"));
+        node.close();
+        node = KafkaSetup.in(folder).start();
+        var answer = new AtomicReference<ConsumerGroupHeartbeatResponseData>();
+        await(() -> {
+            answer.set(send(beat("one", one.memberEpoch())));
+            return answer.get().errorCode() != Errors.COORDINATOR_LOAD_IN_PROGRESS.code()
+                    && answer.get().errorCode() != Errors.NOT_COORDINATOR.code();
+        });
+        assertEquals(
+                Errors.NONE.code(), answer.get().errorCode(), () -> answer.get().toString());
+        assertEquals(one.memberEpoch(), answer.get().memberEpoch());
+        assertEquals(-1, ask(beat("one", -1)).memberEpoch());
+    }
+
+    @Test
+    void saysWhatIsWrong() throws IOException {
+        assertEquals(Errors.UNKNOWN_MEMBER_ID, refused(beat("one", 1)));
+        assertEquals(Errors.INVALID_REQUEST, refused(beat("one", 0)));
+        assertEquals(Errors.UNSUPPORTED_ASSIGNOR, refused(first("one").setServerAssignor("best")));
+        assertEquals(Errors.INVALID_REGULAR_EXPRESSION, refused(first("one").setSubscribedTopicRegex("(")));
+        var one = ask(first("one"));
+        assertEquals(Errors.FENCED_MEMBER_EPOCH, refused(beat("one", one.memberEpoch() + 1)));
+        assertEquals(Errors.INVALID_REQUEST, refused(beat("one", -3)));
+    }
+}

@@ -1,0 +1,77 @@
+package io.weirlog.kafka.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.server.group.core.AssignorKind;
+import io.weirlog.server.group.core.GroupId;
+import io.weirlog.server.group.core.GroupReply;
+import io.weirlog.server.group.core.MemberId;
+import io.weirlog.server.group.core.MemberTerms;
+import io.weirlog.server.group.core.Subscription;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/// Which partitions a member may hold, from what it reports and what it was assigned.
+class ConsumerMemberTest {
+    private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
+    private static final MemberTerms TERMS =
+            new MemberTerms(Optional.empty(), "", "", Subscription.of("orders"), 1_000, 1_000, AssignorKind.STICKY);
+    private static final Optional<NavigableSet<TopicPartition>> UNCHANGED = Optional.empty();
+
+    private final ConsumerMember member = ConsumerMember.after(TERMS, partitions(), assigned(1, 0, 1));
+
+    private static NavigableSet<TopicPartition> partitions(int... numbers) {
+        var all = new TreeSet<TopicPartition>();
+        for (var number : numbers) {
+            all.add(new TopicPartition(TOPIC, number));
+        }
+        return all;
+    }
+
+    private static GroupReply.Membership assigned(int epoch, int... partitions) {
+        return new GroupReply.Membership(
+                new MemberId("member"), epoch, partitions(partitions), partitions(), OptionalLong.empty(), 1_000);
+    }
+
+    @Test
+    void holdsWhatItWasAssignedUntilItReportsOtherwise() {
+        var less = ConsumerMember.after(TERMS, member.held(1, UNCHANGED), assigned(2, 0));
+        assertEquals(partitions(0, 1), less.held(2, UNCHANGED));
+        assertEquals(partitions(0), less.held(2, Optional.of(partitions(0))));
+    }
+
+    /// The member reports it once, and the coordinator was in the next epoch by then.
+    @Test
+    void repeatsThatAPartitionWasGivenUp() {
+        var less = ConsumerMember.after(TERMS, member.held(1, UNCHANGED), assigned(2, 0));
+        var report = less.held(2, Optional.of(partitions(0)));
+        var next = ConsumerMember.after(TERMS, report, assigned(3, 0, 2));
+        assertEquals(partitions(0, 2), next.held(3, UNCHANGED));
+    }
+
+    /// Its coordinator went elsewhere and came back: what is known here would hide a partition that was given up there.
+    @Test
+    void isForgottenOnceItHasGoneOnElsewhere() {
+        var members = new ConsumerMembers();
+        var group = new GroupId("readers");
+        var id = new MemberId("member");
+        members.joined(group, id, member);
+        assertEquals(Optional.of(member), members.findIn(1, group, id));
+        assertEquals(Optional.empty(), members.findIn(2, group, id));
+        assertEquals(Optional.empty(), members.findIn(-1, group, id), "it leaves, and names no epoch");
+    }
+
+    /// It was sent before the member knew of the assignment, which it may add at any moment.
+    @Test
+    void ignoresReportsFromOlderEpochs() {
+        var more = ConsumerMember.after(TERMS, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
+        assertEquals(partitions(0, 1, 2), more.held(1, Optional.of(partitions(0))));
+        assertEquals(partitions(0, 1, 2), more.held(2, Optional.of(partitions(0, 1))));
+    }
+}
