@@ -71,6 +71,23 @@ class TarballTest {
                 run(weirlog + " quickstart --file lines").getLast());
     }
 
+    @Test
+    void itHasTheManualTheContractAndTheLicences() throws Exception {
+        for (var file : List.of(
+                "README.md",
+                "share/doc/install.md",
+                "share/doc/internals/formats.md",
+                "share/proto/weirlog/v1/quorum.proto",
+                "runtime/legal/java.base/LICENSE")) {
+            assertTrue(Files.isRegularFile(home.resolve(file)), file);
+        }
+        var licences = Documents.text(home.resolve("share/licenses/README.md"));
+        for (var jar : Files.readAllLines(home.resolve("lib/class-path"))) {
+            assertTrue(jar.startsWith("weirlog-") || licences.contains("| " + jar.replace(".jar", " | ")), jar);
+        }
+        run("grep -q 'Apache License' '" + home + "'/share/licenses/kafka-clients-*/LICENSE");
+    }
+
     /// The cache is used from where the archive was unpacked, not only from where it was made.
     @Test
     void theCacheForFastStartsFits() throws Exception {
