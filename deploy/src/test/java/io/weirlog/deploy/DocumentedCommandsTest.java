@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
@@ -113,11 +113,10 @@ class DocumentedCommandsTest {
     private static List<Path> pages() throws IOException {
         var docs = Repository.ROOT.resolve("docs");
         var pages = new ArrayList<>(List.of(Repository.ROOT.resolve("README.md"), docs.resolve("tasks.md")));
-        try (var files = Files.list(docs)) {
-            var others = new TreeSet<>(
-                    files.filter(file -> file.toString().endsWith(".md")).toList());
-            pages.forEach(others::remove);
-            pages.addAll(others);
+        try (var files = Files.walk(docs)) {
+            pages.addAll(files.filter(file -> file.toString().endsWith(".md") && !pages.contains(file))
+                    .sorted(Comparator.comparing(Path::getFileName))
+                    .toList());
         }
         return pages;
     }

@@ -71,7 +71,7 @@ public final class Controllers {
 
     /// All metadata as some node has them now.
     ///
-    /// @return a metadata snapshot, as `docs/formats.md` describes it
+    /// @return a metadata snapshot, as `docs/internals/formats.md` describes it
     /// @throws WeirlogException `METADATA_UNAVAILABLE`
     public byte[] export() {
         var data = new ByteArrayOutputStream();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /// The directory of a closed log, for the simulator to damage. It does only damage that the next start must
-/// notice (docs/formats.md): a start does not read older segments.
+/// notice (docs/internals/formats.md): a start does not read older segments.
 public record StoredLog(FaultyStorage disk, Path directory, Random random) {
     /// Damages an offset index or a time index.
     ///

@@ -30,7 +30,7 @@ final class SimRot {
     /// Lower seeds have no such part, so that other sweeps and recorded seeds take no longer.
     static final long FIRST_SEED = 10_000_000;
 
-    /// A wrong digit in these goes unnoticed, or costs the whole replica (docs/formats.md).
+    /// A wrong digit in these goes unnoticed, or costs the whole replica (docs/internals/formats.md).
     private static final Set<String> WITHOUT_CHECKSUM = Set.of(
             "partition.metadata",
             "clean-shutdown",

@@ -46,7 +46,7 @@ class ContainersTest {
     void load(@TempDir Path folder) throws Exception {
         podman = Podman.in(folder);
         BuiltImage.get();
-        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/operations.md"), "### In containers");
+        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/install.md"), "## In containers");
         var network = commands.indexOf("podman network create streams");
         forOne = commands.subList(0, network).stream()
                 .map(command -> command.replace("-p 7171:", "-p 127.0.0.1:" + port + ":"))

@@ -8,13 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// What the guide for operators says of keys and their defaults: `some.key` (its default).
+/// What the pages for operators say of keys and their defaults: `some.key` (its default).
 class OperationsPageTest {
     private static final Pattern KEY_WITH_DEFAULT = Pattern.compile("`([a-z.]+)` \\((\\d[\\d,]*(?: [KMG]iB)?)");
 
@@ -23,7 +22,7 @@ class OperationsPageTest {
         var keys = ConfigKeys.ALL.stream().collect(Collectors.toMap(ConfigKey::name, Function.identity()));
         var wrong = new ArrayList<String>();
         var found = KEY_WITH_DEFAULT
-                .matcher(Files.readString(page()).replaceAll("\\s+", " "))
+                .matcher(pages().replaceAll("\\s+", " "))
                 .results()
                 .toList();
         for (var each : found) {
@@ -37,11 +36,11 @@ class OperationsPageTest {
         assertTrue(found.size() >= 8, () -> "only " + found.size() + " were found");
     }
 
-    private static Path page() {
-        var folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("docs/operations.md"))) {
-            folder = Objects.requireNonNull(folder.getParent());
+    private static String pages() throws IOException {
+        var text = new StringBuilder();
+        for (var page : List.of("install.md", "operations.md", "disks.md", "limits.md", "topics.md")) {
+            text.append(Files.readString(Path.of("../../docs", page)));
         }
-        return folder.resolve("docs/operations.md");
+        return text.toString();
     }
 }
