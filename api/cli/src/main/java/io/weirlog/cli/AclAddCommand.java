@@ -1,13 +1,11 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonObject;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.Admin;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -19,15 +17,7 @@ import picocli.CommandLine.Option;
             "Allow a user something, or deny it.",
             "What no rule allows is denied, and a rule that denies wins over all that allow."
         })
-final class AclAddCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class AclAddCommand extends ClientCommand {
     @Mixin
     private final AclOptions options = new AclOptions();
 
@@ -37,10 +27,6 @@ final class AclAddCommand implements Callable<Integer> {
     @Option(names = "--deny", description = "Deny it instead.")
     private boolean deny;
 
-    AclAddCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         var rules = options.rules(!deny);
@@ -48,14 +34,10 @@ final class AclAddCommand implements Callable<Integer> {
             throw new CommandFailed("nothing to add: give --read, --write, --group or another option");
         }
         try (var client = bootstrap.client()) {
-            change.make(streams, client.admin().access(), List.of(), rules);
+            change.make(streams(), client.admin().access(), List.of(), rules);
             noteUnmatchedTopics(client.admin(), rules);
         }
-        output.print(streams.out(), () -> AclChange.text(rules), () -> {
-            var json = new JsonObject();
-            json.add("added", AclJson.of(rules));
-            return json;
-        });
+        print(() -> AclChange.text(rules), () -> Json.object("added", AclJson.of(rules)));
         return ExitCode.OK;
     }
 
@@ -87,6 +69,6 @@ final class AclAddCommand implements Callable<Integer> {
     }
 
     private void notice(String text) {
-        streams.err().println("notice: " + ErrorLines.oneLine(text));
+        streams().err().println("notice: " + ErrorLines.oneLine(text));
     }
 }

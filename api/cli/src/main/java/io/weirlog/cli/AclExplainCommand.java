@@ -5,7 +5,6 @@ import io.weirlog.client.AccessExplanation;
 import io.weirlog.client.AccessRule;
 import java.util.ArrayList;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -13,21 +12,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "explain",
         description = "Tell whether a user may do something, which rule decides, and what would have to change.")
-final class AclExplainCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class AclExplainCommand extends ClientCommand {
     @Mixin
     private final AclOptions options = new AclOptions();
-
-    AclExplainCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws CommandFailed {
@@ -44,7 +31,7 @@ final class AclExplainCommand implements Callable<Integer> {
             var explained = client.admin()
                     .access()
                     .explain(rule.principal(), host, rule.operation(), rule.type(), rule.resource());
-            output.print(streams.out(), () -> text(explained, rule.principal()), () -> json(explained));
+            print(() -> text(explained, rule.principal()), () -> json(explained));
         }
         return ExitCode.OK;
     }

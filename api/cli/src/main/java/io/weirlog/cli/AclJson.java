@@ -11,9 +11,7 @@ final class AclJson {
     private AclJson() {}
 
     static JsonArray of(List<AccessRule> rules) {
-        var array = new JsonArray();
-        rules.forEach(rule -> array.add(of(rule)));
-        return array;
+        return Json.array(rules, AclJson::of);
     }
 
     static JsonObject of(AccessRule rule) {

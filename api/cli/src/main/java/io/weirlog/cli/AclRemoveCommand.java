@@ -1,27 +1,17 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonObject;
 import io.weirlog.client.Access;
 import io.weirlog.client.AccessRule;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "remove", description = "Remove access rules, named as they were added.")
-final class AclRemoveCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class AclRemoveCommand extends ClientCommand {
     @Mixin
     private final AclOptions options = new AclOptions();
 
@@ -34,10 +24,6 @@ final class AclRemoveCommand implements Callable<Integer> {
     @Option(names = "--all", description = "All rules for this user.")
     private boolean all;
 
-    AclRemoveCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         var named = options.rules(!deny);
@@ -48,17 +34,12 @@ final class AclRemoveCommand implements Callable<Integer> {
         try (var client = bootstrap.client()) {
             var access = client.admin().access();
             removed = all ? access.listRules(Optional.of(options.principal())) : existing(access, named);
-            change.make(streams, access, removed, List.of());
+            change.make(streams(), access, removed, List.of());
         }
-        output.print(
-                streams.out(),
+        print(
                 () -> "removed " + Quantities.count(removed.size(), "rule")
                         + (removed.isEmpty() ? "" : ":" + System.lineSeparator() + AclChange.text(removed)),
-                () -> {
-                    var json = new JsonObject();
-                    json.add("removed", AclJson.of(removed));
-                    return json;
-                });
+                () -> Json.object("removed", AclJson.of(removed)));
         return ExitCode.OK;
     }
 

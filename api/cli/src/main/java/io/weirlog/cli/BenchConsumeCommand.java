@@ -7,24 +7,14 @@ import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.StartAt;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "consume", description = "Read a topic from its beginning, as fast as it goes.")
-final class BenchConsumeCommand implements Callable<Integer> {
+final class BenchConsumeCommand extends ClientCommand {
     private static final Duration POLL = Duration.ofMillis(100);
-
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Parameters(paramLabel = "TOPIC", description = "The topic to read.")
     private String topic = "";
@@ -35,10 +25,6 @@ final class BenchConsumeCommand implements Callable<Integer> {
             defaultValue = "30s",
             description = "How long it is read at most; default ${DEFAULT-VALUE}. It ends earlier with the topic.")
     private Duration duration = Duration.ZERO;
-
-    BenchConsumeCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     private static final class Read {
         private long records;
@@ -64,7 +50,7 @@ final class BenchConsumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailed {
-        try (var interruption = new Interruption(streams.out());
+        try (var interruption = new Interruption(streams().out());
                 var client = bootstrap.client()) {
             TopicCheck.require(client, topic, Optional.empty());
             var options = ConsumerOptions.builder()
@@ -77,7 +63,7 @@ final class BenchConsumeCommand implements Callable<Integer> {
                     throw new CommandFailed("nothing could be read from " + topic + ": write something first, as with"
                             + " weirlog bench produce " + topic);
                 }
-                output.print(streams.out(), () -> table(read), () -> json(read));
+                print(() -> table(read), () -> json(read));
             }
         }
         return ExitCode.OK;
@@ -87,7 +73,7 @@ final class BenchConsumeCommand implements Callable<Integer> {
     private Read read(Consumer consumer, Interruption interruption) {
         var read = new Read();
         var endNanos = System.nanoTime() + duration.toNanos();
-        try (var live = new LiveLine(streams)) {
+        try (var live = new LiveLine(streams())) {
             while (!interruption.isRequested() && System.nanoTime() - endNanos < 0) {
                 var records = consumer.poll(POLL);
                 var nowNanos = System.nanoTime();

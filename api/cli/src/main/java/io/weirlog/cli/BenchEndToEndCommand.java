@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
@@ -22,13 +21,11 @@ import picocli.CommandLine.Mixin;
         description =
                 "Write records at a fixed rate, 1000 per second by default, and measure how long each takes until a"
                         + " waiting consumer has it.")
-final class BenchEndToEndCommand implements Callable<Integer> {
+final class BenchEndToEndCommand extends BaseCommand {
     private static final int RATE_DEFAULT = 1_000;
     private static final Duration POLL = Duration.ofMillis(100);
     private static final long REACH_SECONDS_MAX = 30;
     private static final Duration REST_MAX = Duration.ofSeconds(10);
-
-    private final Streams streams;
 
     @Mixin
     private final BootstrapOption bootstrap = new BootstrapOption();
@@ -42,10 +39,6 @@ final class BenchEndToEndCommand implements Callable<Integer> {
     @Mixin
     private final BenchReport report = new BenchReport();
 
-    BenchEndToEndCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     /// What the consumer has seen of this run.
     private static final class Arrivals {
         private final Latencies latencies = new Latencies();
@@ -56,15 +49,15 @@ final class BenchEndToEndCommand implements Callable<Integer> {
     public Integer call() throws IOException, CommandFailed {
         var rate = load.rateOr(RATE_DEFAULT);
         var values = new Values(load.recordBytes(), ThreadLocalRandom.current().nextLong());
-        try (var interruption = new Interruption(streams.out());
+        try (var interruption = new Interruption(streams().out());
                 var client = bootstrap.client();
-                var topic = new BenchTopic(client, load, streams.err());
+                var topic = new BenchTopic(client, load, streams().err());
                 var producer = client.producer(flags.options());
                 var consumer = client.consumer(ConsumerOptions.builder()
                         .start(StartAt.latest())
                         .topic(topic.name())
                         .build());
-                var live = new LiveLine(streams)) {
+                var live = new LiveLine(streams())) {
             awaitEnd(consumer);
             // The warm-up counts from the first record, because the writer's thread may start late.
             var firstDueNanos = new CompletableFuture<Long>();
@@ -85,7 +78,7 @@ final class BenchEndToEndCommand implements Callable<Integer> {
             live.clear();
             var measured = arrivals.latencies.total();
             report.print(
-                    streams,
+                    streams(),
                     new BenchReport.Result(
                             topic.name(),
                             measured.getTotalCount(),

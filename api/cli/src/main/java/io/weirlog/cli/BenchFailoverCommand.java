@@ -1,6 +1,5 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.bench.Pauses;
 import io.weirlog.cli.bench.Values;
@@ -11,7 +10,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,18 +21,10 @@ import picocli.CommandLine.Mixin;
         name = "failover",
         description = "Write to all partitions at a fixed rate, 1000 records per second by default, and tell when a"
                 + " partition acknowledges nothing: stop, kill or cut off brokers meanwhile.")
-final class BenchFailoverCommand implements Callable<Integer> {
+final class BenchFailoverCommand extends ClientCommand {
     private static final int RATE_DEFAULT = 1_000;
     private static final int RECORD_BYTES_DEFAULT = 100;
     private static final long NOTICED_MILLIS_MIN = 200;
-
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final BenchFlags load = new BenchFlags();
@@ -42,25 +32,21 @@ final class BenchFailoverCommand implements Callable<Integer> {
     @Mixin
     private final ProducerFlags flags = new ProducerFlags();
 
-    BenchFailoverCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         var rate = OptionalInt.of(load.rateOr(RATE_DEFAULT));
         var values = new Values(
                 load.recordBytesOr(RECORD_BYTES_DEFAULT),
                 ThreadLocalRandom.current().nextLong());
-        try (var interruption = new Interruption(streams.out());
+        try (var interruption = new Interruption(streams().out());
                 var client = bootstrap.client();
-                var topic = new BenchTopic(client, load, streams.err());
+                var topic = new BenchTopic(client, load, streams().err());
                 var producer = client.producer(flags.options())) {
             var writer = new BenchWriter(producer, interruption);
             var next = new AtomicInteger();
             BenchWriter.Outcome outcome;
             Pauses pauses;
-            try (var live = new LiveLine(streams)) {
+            try (var live = new LiveLine(streams())) {
                 writer.write(rate, load.warmUp(), _ -> record(topic, values, next), (_, _) -> {}, live)
                         .requireSuccess();
                 pauses = new Pauses(
@@ -73,7 +59,7 @@ final class BenchFailoverCommand implements Callable<Integer> {
                         live);
             }
             var longest = pauses.longest(System.nanoTime());
-            output.print(streams.out(), () -> table(longest), () -> json(topic.name(), outcome, longest));
+            print(() -> table(longest), () -> json(topic.name(), outcome, longest));
             outcome.requireSuccess();
         }
         return ExitCode.OK;
@@ -86,12 +72,11 @@ final class BenchFailoverCommand implements Callable<Integer> {
 
     private void acknowledged(Pauses pauses, Acknowledgement acknowledgement, long nowNanos) {
         pauses.acknowledged(acknowledgement.partition(), nowNanos)
-                .ifPresent(pause -> output.print(
-                        streams.out(),
+                .ifPresent(pause -> print(
                         () -> "partition " + pause.partition() + ": nothing acknowledged for " + millis(pause)
                                 + " ms, from " + time(pause) + " on",
                         () -> json(pause)));
-        streams.out().flush();
+        streams().out().flush();
     }
 
     private static String millis(Pauses.Pause pause) {
@@ -119,12 +104,10 @@ final class BenchFailoverCommand implements Callable<Integer> {
     }
 
     private static JsonObject json(String topic, BenchWriter.Outcome outcome, List<Pauses.Pause> longest) {
-        var pauses = new JsonArray();
-        longest.forEach(pause -> pauses.add(json(pause)));
         var json = new JsonObject();
         json.addProperty("topic", topic);
         json.addProperty("records", outcome.tally().acknowledged());
-        json.add("longest_pauses", pauses);
+        json.add("longest_pauses", Json.array(longest, BenchFailoverCommand::json));
         return json;
     }
 }

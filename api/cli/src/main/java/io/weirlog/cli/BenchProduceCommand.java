@@ -3,7 +3,6 @@ package io.weirlog.cli;
 import io.weirlog.cli.bench.Values;
 import io.weirlog.client.ProducerRecord;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -14,9 +13,7 @@ import picocli.CommandLine.Mixin;
         description =
                 "Write records, as fast as it goes or at a fixed rate, and measure how long each takes until it is"
                         + " acknowledged.")
-final class BenchProduceCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class BenchProduceCommand extends BaseCommand {
     @Mixin
     private final BootstrapOption bootstrap = new BootstrapOption();
 
@@ -29,21 +26,17 @@ final class BenchProduceCommand implements Callable<Integer> {
     @Mixin
     private final BenchReport report = new BenchReport();
 
-    BenchProduceCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, CommandFailed {
         var rate = load.rate();
         var values = new Values(load.recordBytes(), ThreadLocalRandom.current().nextLong());
-        try (var interruption = new Interruption(streams.out());
+        try (var interruption = new Interruption(streams().out());
                 var client = bootstrap.client();
-                var topic = new BenchTopic(client, load, streams.err());
+                var topic = new BenchTopic(client, load, streams().err());
                 var producer = client.producer(flags.options())) {
             var writer = new BenchWriter(producer, interruption);
             BenchWriter.Outcome outcome;
-            try (var live = new LiveLine(streams)) {
+            try (var live = new LiveLine(streams())) {
                 writer.write(
                                 rate,
                                 load.warmUp(),
@@ -56,7 +49,7 @@ final class BenchProduceCommand implements Callable<Integer> {
             }
             var records = outcome.tally().acknowledged();
             report.print(
-                    streams,
+                    streams(),
                     new BenchReport.Result(
                             topic.name(),
                             records,

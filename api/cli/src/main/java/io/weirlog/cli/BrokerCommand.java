@@ -2,9 +2,15 @@ package io.weirlog.cli;
 
 import picocli.CommandLine.Command;
 
-/// `weirlog broker`: only the place where its commands hang.
 @Command(
         name = "broker",
         description = "List, describe, drain and evacuate brokers.",
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            BrokerListCommand.class,
+            BrokerDescribeCommand.class,
+            BrokerDrainCommand.class,
+            BrokerEvacuateCommand.class,
+            BrokerUnregisterCommand.class
+        })
 final class BrokerCommand {}

@@ -1,34 +1,19 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StopCheck;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "describe", description = "Show a broker, and whether it could be stopped now.")
-final class BrokerDescribeCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class BrokerDescribeCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The broker's node.id.")
     private int id;
-
-    BrokerDescribeCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws CommandFailed {
@@ -38,7 +23,7 @@ final class BrokerDescribeCommand implements Callable<Integer> {
                     .filter(one -> one.id().value() == id)
                     .findFirst()
                     .orElseThrow(() -> new CommandFailed("there is no broker " + id));
-            output.print(streams.out(), () -> text(broker, check), () -> json(broker, check));
+            print(() -> text(broker, check), () -> json(broker, check));
         }
         return ExitCode.OK;
     }
@@ -73,15 +58,9 @@ final class BrokerDescribeCommand implements Callable<Integer> {
     private static JsonObject json(BrokerDescription broker, StopCheck check) {
         var json = Brokers.json(broker);
         json.addProperty("can_stop", check.safe());
-        json.add("unavailable", array(check.unavailable()));
-        json.add("under_min_in_sync", array(check.underMinInSync()));
+        json.add("unavailable", Json.strings(check.unavailable()));
+        json.add("under_min_in_sync", Json.strings(check.underMinInSync()));
         json.addProperty("leaderships_to_move", check.leadershipsToMove());
         return json;
-    }
-
-    private static JsonArray array(List<PartitionRef> partitions) {
-        var array = new JsonArray();
-        partitions.forEach(partition -> array.add(partition.toString()));
-        return array;
     }
 }

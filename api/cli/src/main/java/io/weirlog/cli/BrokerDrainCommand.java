@@ -5,28 +5,18 @@ import io.weirlog.client.Admin;
 import io.weirlog.client.StopCheck;
 import io.weirlog.common.BrokerId;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "drain",
         description = "Move a broker's leaderships away, as before a stop, and wait until they have moved.")
-final class BrokerDrainCommand implements Callable<Integer> {
+final class BrokerDrainCommand extends ClientCommand {
     private static final long LOOK_MILLIS = 200;
-
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Option(names = "--cancel", description = "Call a drain off: the broker is in service again.")
     private boolean cancel;
@@ -40,10 +30,6 @@ final class BrokerDrainCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "ID", description = "The broker's node.id.")
     private int id;
-
-    BrokerDrainCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws CommandFailed {
@@ -86,14 +72,14 @@ final class BrokerDrainCommand implements Callable<Integer> {
             }
             if (check.leadershipsToMove() != told && !output.json()) {
                 told = check.leadershipsToMove();
-                streams.err().println(told + " leaderships to move");
+                streams().err().println(told + " leaderships to move");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
         }
     }
 
     private void print(String text, String state) {
-        output.print(streams.out(), () -> text, () -> {
+        print(() -> text, () -> {
             var json = new JsonObject();
             json.addProperty("broker_id", id);
             json.addProperty("state", state);

@@ -1,8 +1,10 @@
 package io.weirlog.cli;
 
 import io.weirlog.client.OngoingMove;
-import java.util.HashSet;
-import java.util.concurrent.Callable;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.common.BrokerId;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,15 +18,7 @@ import picocli.CommandLine.Parameters;
             "far it is. Called again, it goes on where it was. Topics created meanwhile may still come to the broker:",
             "call it until it says that there is nothing to do, then stop the broker."
         })
-final class BrokerEvacuateCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class BrokerEvacuateCommand extends ClientCommand {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
@@ -37,10 +31,6 @@ final class BrokerEvacuateCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ID", description = "The broker's node.id.")
     private int id;
 
-    BrokerEvacuateCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         if (id < 0) {
@@ -48,24 +38,25 @@ final class BrokerEvacuateCommand implements Callable<Integer> {
         }
         var broker = Converters.brokerId(id);
         try (var client = bootstrap.client()) {
-            var moves = new PartitionMoves(streams, output, client, options);
+            var moves = new PartitionMoves(streams(), output, client, options);
             if (cancel || status) {
-                var leaving = new HashSet<>(client.reassignments().ongoing().stream()
-                        .filter(move -> move.removing().contains(broker))
-                        .map(OngoingMove::partition)
-                        .collect(Collectors.toSet()));
+                var leaving = leaving(client, broker);
                 return cancel ? moves.cancel(leaving::contains) : moves.status(leaving::contains);
             }
             var plan = client.reassignments().planEvacuation(broker);
             if (plan.isEmpty()) {
                 // What an earlier call has started.
-                var leaving = client.reassignments().ongoing().stream()
-                        .filter(move -> move.removing().contains(broker))
-                        .map(OngoingMove::partition)
-                        .collect(Collectors.toSet());
+                var leaving = leaving(client, broker);
                 return leaving.isEmpty() ? moves.run(plan) : moves.attach(leaving::contains);
             }
             return moves.run(plan);
         }
+    }
+
+    private static Set<PartitionRef> leaving(WeirlogClient client, BrokerId broker) {
+        return client.reassignments().ongoing().stream()
+                .filter(move -> move.removing().contains(broker))
+                .map(OngoingMove::partition)
+                .collect(Collectors.toSet());
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.common.BrokerId;
@@ -44,12 +43,6 @@ final class Brokers {
             return "out of service";
         }
         return broker.draining() ? "draining" : "in service";
-    }
-
-    static JsonArray json(List<BrokerDescription> brokers) {
-        var array = new JsonArray();
-        brokers.forEach(broker -> array.add(json(broker)));
-        return array;
     }
 
     static JsonObject json(BrokerDescription broker) {

@@ -2,9 +2,9 @@ package io.weirlog.cli;
 
 import picocli.CommandLine.Command;
 
-/// `weirlog cluster`: only the place where its commands hang.
 @Command(
         name = "cluster",
         description = "Show the cluster and its health, upgrade it.",
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {ClusterInfoCommand.class, ClusterHealthCommand.class, ClusterUpgradeCommand.class})
 final class ClusterCommand {}

@@ -5,38 +5,24 @@ import com.google.gson.JsonObject;
 import io.weirlog.client.ClusterHealth;
 import io.weirlog.client.HealthProblem;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 
 @Command(
         name = "health",
         description = "Say what is wrong with the cluster; ends with 1 if anything is.",
         exitCodeList = {"0:nothing is wrong", "1:something is wrong, or nobody could be asked", "2:called wrongly"})
-final class ClusterHealthCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    ClusterHealthCommand(Streams streams) {
-        this.streams = streams;
-    }
-
+final class ClusterHealthCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
             var health = client.admin().health();
             var problems = health.problems();
             if (!output.json()) {
-                health.notices().forEach(notice -> streams.err().println("notice: " + notice));
+                health.notices().forEach(notice -> streams().err().println("notice: " + notice));
             }
-            output.print(streams.out(), () -> text(problems), () -> json(health));
+            print(() -> text(problems), () -> json(health));
             return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
     }
@@ -65,9 +51,7 @@ final class ClusterHealthCommand implements Callable<Integer> {
             array.add(entry);
         });
         json.add("problems", array);
-        var notices = new JsonArray();
-        health.notices().forEach(notices::add);
-        json.add("notices", notices);
+        json.add("notices", Json.strings(health.notices()));
         return json;
     }
 }

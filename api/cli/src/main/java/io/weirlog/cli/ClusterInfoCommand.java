@@ -1,30 +1,15 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.ClusterDescription;
 import io.weirlog.common.BrokerId;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 
 @Command(name = "info", description = "Show the cluster's controllers and brokers.")
-final class ClusterInfoCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    ClusterInfoCommand(Streams streams) {
-        this.streams = streams;
-    }
-
+final class ClusterInfoCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
@@ -33,7 +18,7 @@ final class ClusterInfoCommand implements Callable<Integer> {
             client.admin()
                     .describeNodes()
                     .forEach(node -> node.version().ifPresent(version -> versions.put(node.node(), version)));
-            output.print(streams.out(), () -> text(cluster, versions), () -> json(cluster, versions));
+            print(() -> text(cluster, versions), () -> json(cluster, versions));
         }
         return ExitCode.OK;
     }
@@ -67,22 +52,18 @@ final class ClusterInfoCommand implements Callable<Integer> {
         json.addProperty("version", cluster.version());
         json.addProperty("feature_level", cluster.featureLevel());
         cluster.activeController().map(BrokerId::value).ifPresent(id -> json.addProperty("active_controller_id", id));
-        var controllers = new JsonArray();
-        cluster.controllers().forEach(controller -> {
+        json.add("controllers", Json.array(cluster.controllers(), controller -> {
             var entry = new JsonObject();
             entry.addProperty("node_id", controller.node().value());
             entry.addProperty("address", controller.address());
             entry.addProperty("version", versions.get(controller.node()));
-            controllers.add(entry);
-        });
-        json.add("controllers", controllers);
-        var brokers = new JsonArray();
-        cluster.brokers().forEach(broker -> {
+            return entry;
+        }));
+        json.add("brokers", Json.array(cluster.brokers(), broker -> {
             var entry = Brokers.json(broker);
             entry.addProperty("version", versions.get(broker.id()));
-            brokers.add(entry);
-        });
-        json.add("brokers", brokers);
+            return entry;
+        }));
         return json;
     }
 }

@@ -3,7 +3,6 @@ package io.weirlog.cli;
 import com.google.gson.JsonObject;
 import io.weirlog.client.FeatureUpgrade;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -12,14 +11,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = "Use what a newer version brought, once all nodes run it; there is no way back.")
-final class ClusterUpgradeCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class ClusterUpgradeCommand extends ClientCommand {
     @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
+    private final Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--level",
@@ -31,15 +25,6 @@ final class ClusterUpgradeCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Only tell whether it could be done.")
     private boolean dryRun;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask.")
-    private boolean yes;
-
-    ClusterUpgradeCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         var wanted = level == 0 ? OptionalInt.empty() : OptionalInt.of(level);
@@ -50,23 +35,21 @@ final class ClusterUpgradeCommand implements Callable<Integer> {
                 print(plan, plan.text(), possible);
                 return ExitCode.OK;
             }
-            if (!yes) {
-                streams.err().print(plan.text());
+            if (!confirmation.isGiven()) {
+                streams().err().print(plan.text());
             }
-            if (!yes
-                    && !Confirmation.ask(
-                            streams,
-                            "raise the feature level from %d to %d? Older versions cannot join from then on"
-                                    .formatted(possible.before(), possible.level()))) {
-                throw new CommandFailed("nothing was changed: say yes, or give --yes");
-            }
+            confirmation.require(
+                    streams(),
+                    "raise the feature level from %d to %d? Older versions cannot join from then on"
+                            .formatted(possible.before(), possible.level()),
+                    "changed");
             print(plan, "", client.admin().upgradeCluster(OptionalInt.of(possible.level()), false));
         }
         return ExitCode.OK;
     }
 
     private void print(UpgradePlan plan, String before, FeatureUpgrade upgrade) {
-        output.print(streams.out(), () -> before + text(upgrade), () -> {
+        print(() -> before + text(upgrade), () -> {
             var json = new JsonObject();
             json.addProperty("feature_level_before", upgrade.before());
             json.addProperty("feature_level", upgrade.level());

@@ -2,12 +2,32 @@ package io.weirlog.cli;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Option;
 
-/// Asks a person before something is done that cannot be undone, or takes long.
+/// The option `--yes`, and the question that it skips: asked before a step that cannot be undone or takes long.
 final class Confirmation {
     private static final int ANSWER_BYTES_MAX = 100;
 
-    private Confirmation() {}
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask.")
+    private boolean yes;
+
+    boolean isGiven() {
+        return yes;
+    }
+
+    /// @param done completes "nothing was ..."
+    /// @throws CommandFailed unless `--yes` was given or the answer is yes
+    void require(Streams streams, String question, String done) throws CommandFailed {
+        if (!yes && !ask(streams, question)) {
+            throw declined(done);
+        }
+    }
+
+    static CommandFailed declined(String done) {
+        return new CommandFailed("nothing was " + done + ": say yes, or give --yes");
+    }
 
     /// Whether the answer is yes; no answer is none.
     static boolean ask(Streams streams, String question) throws CommandFailed {

@@ -7,5 +7,6 @@ import picocli.CommandLine.Command;
         description = {
             "Try clients in any language on a real cluster.",
             "A client is tried through its driver, which api/conformance/README.md describes."
-        })
+        },
+        subcommands = {ConformanceRunCommand.class, ConformanceListCommand.class, ConformanceDriverCommand.class})
 final class ConformanceCommand {}

@@ -16,15 +16,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "run",
@@ -32,16 +27,8 @@ import picocli.CommandLine.Spec;
             "Play all scenarios with some clients, on a cluster of three nodes that is started for it.",
             "Prints what came of each; ends with 1 if anything failed."
         })
-final class ConformanceRunCommand implements Callable<Integer> {
+final class ConformanceRunCommand extends OutputCommand {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9_+-]{1,40})=(.*)", Pattern.DOTALL);
-
-    private final Streams streams;
-
-    @Spec
-    private CommandSpec command = CommandSpec.create(); // Replaced by picocli.
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Option(
             names = "--driver",
@@ -71,10 +58,6 @@ final class ConformanceRunCommand implements Callable<Integer> {
             description = "How long a driver may take for one command before it is killed; default 20s.")
     private Duration commandTimeout = Duration.ofSeconds(20);
 
-    ConformanceRunCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
         var commands = commands();
@@ -88,7 +71,7 @@ final class ConformanceRunCommand implements Callable<Integer> {
                 outcomes = run(cluster, commands, scenarios);
             }
         }
-        output.print(streams.out(), () -> ConformanceReport.text(scenarios, outcomes), () -> json(outcomes));
+        print(() -> ConformanceReport.text(scenarios, outcomes), () -> json(outcomes));
         return ConformanceReport.failures(outcomes) == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -96,8 +79,9 @@ final class ConformanceRunCommand implements Callable<Integer> {
             ClusterUnderTest cluster, List<DriverCommand> commands, List<Scenario> scenarios)
             throws InterruptedException {
         return new Kit(cluster, commandTimeout).run(commands, scenarios, (driver, scenario, outcome, took) -> {
-            if (!output.json() && (streams.terminal() || outcome instanceof Outcome.Failed)) {
-                streams.err()
+            if (!output.json() && (streams().terminal() || outcome instanceof Outcome.Failed)) {
+                streams()
+                        .err()
                         .println(ErrorLines.oneLine("%s %s %s (%d ms) %s"
                                 .formatted(
                                         driver, scenario.name(), outcome.word(), took.toMillis(), outcome.detail())));
@@ -114,7 +98,7 @@ final class ConformanceRunCommand implements Callable<Integer> {
                     ? new DriverCommand(named.group(1), named.group(2))
                     : new DriverCommand("driver" + (drivers.size() == 1 ? "" : commands.size() + 1), driver);
             if (!names.add(one.name())) {
-                throw new ParameterException(command.commandLine(), "--driver: there are two named " + one.name());
+                throw usageError("--driver: there are two named " + one.name());
             }
             commands.add(one);
         }
@@ -125,9 +109,7 @@ final class ConformanceRunCommand implements Callable<Integer> {
         var all = folder.isPresent() ? Scenarios.in(folder.get()) : Scenarios.ofTheKit();
         for (var name : only) {
             if (all.stream().noneMatch(scenario -> scenario.name().equals(name))) {
-                throw new ParameterException(
-                        command.commandLine(),
-                        "--scenario: there is no " + name + "; weirlog conformance list names them");
+                throw usageError("--scenario: there is no " + name + "; weirlog conformance list names them");
             }
         }
         return all.stream()

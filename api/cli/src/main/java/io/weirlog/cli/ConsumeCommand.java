@@ -10,31 +10,16 @@ import io.weirlog.client.WeirlogClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(name = "consume", description = "Print the records of topics.")
-final class ConsumeCommand implements Callable<Integer> {
+final class ConsumeCommand extends ClientCommand {
     /// How long one poll waits when there is no end. Markers end no poll, and a group commits past them after one.
     private static final Duration FOLLOW_POLL = Duration.ofSeconds(1);
-
-    private final Streams streams;
-
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final GroupFlags group = new GroupFlags();
@@ -109,10 +94,6 @@ final class ConsumeCommand implements Callable<Integer> {
                     + " read_uncommitted, all records.")
     private Isolation isolation = Isolation.READ_UNCOMMITTED;
 
-    ConsumeCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     /// What is done with records beside printing them.
     private interface Follower {
         void printed(ConsumerRecord record);
@@ -167,7 +148,7 @@ final class ConsumeCommand implements Callable<Integer> {
 
     private void require(boolean condition, String otherwise) {
         if (!condition) {
-            throw new ParameterException(command.commandLine(), otherwise);
+            throw usageError(otherwise);
         }
     }
 
@@ -223,7 +204,7 @@ final class ConsumeCommand implements Callable<Integer> {
     }
 
     private void print(Consumer consumer, Follower follower) throws CommandFailed {
-        var printer = new RecordPrinter(streams, output, fields, form, missing);
+        var printer = new RecordPrinter(streams(), output, fields, form, missing);
         long left = maxRecords.orElse(Long.MAX_VALUE);
         var idle = new Idleness(timeout, System.nanoTime());
         while (left > 0) {
@@ -242,7 +223,7 @@ final class ConsumeCommand implements Callable<Integer> {
             var whole = left >= records.size();
             left -= Math.min(left, records.size());
             // Flushes, and tells that nobody reads any more, as in `consume orders | head`.
-            if (streams.out().checkError()) {
+            if (streams().out().checkError()) {
                 break;
             }
             follower.flushed(whole);

@@ -1,17 +1,23 @@
 package io.weirlog.cli;
 
+import com.google.gson.JsonObject;
 import io.weirlog.common.BrokerId;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/// `weirlog controller`: the place where its commands hang.
 @Command(
         name = "controller",
         description = "List, add and remove the nodes that keep the metadata.",
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {ControllerListCommand.class, ControllerAddCommand.class, ControllerRemoveCommand.class})
 final class ControllerCommand {
-    static String names(List<BrokerId> nodes) {
-        return nodes.stream().map(BrokerId::toString).collect(Collectors.joining(", "));
+    static String text(List<BrokerId> voters) {
+        return "the controllers are now "
+                + voters.stream().map(BrokerId::toString).collect(Collectors.joining(", "));
+    }
+
+    static JsonObject json(List<BrokerId> voters) {
+        return Json.object("voter_node_ids", Json.ids(voters));
     }
 }

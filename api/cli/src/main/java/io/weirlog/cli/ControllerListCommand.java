@@ -1,33 +1,18 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.ControllersDescription;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 
 @Command(name = "list", description = "List the controllers, which of them is active, and how far each is.")
-final class ControllerListCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    ControllerListCommand(Streams streams) {
-        this.streams = streams;
-    }
-
+final class ControllerListCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
             var controllers = client.controllers().describe();
-            output.print(streams.out(), () -> text(controllers), () -> json(controllers));
+            print(() -> text(controllers), () -> json(controllers));
         }
         return ExitCode.OK;
     }
@@ -69,8 +54,7 @@ final class ControllerListCommand implements Callable<Integer> {
         json.addProperty("term", all.term());
         json.addProperty("log_end", all.logEnd());
         json.addProperty("commit_end", all.commitEnd());
-        var array = new JsonArray();
-        for (var controller : all.controllers()) {
+        json.add("controllers", Json.array(all.controllers(), controller -> {
             var one = new JsonObject();
             one.addProperty("node_id", controller.node().value());
             one.addProperty("address", controller.address());
@@ -81,9 +65,8 @@ final class ControllerListCommand implements Callable<Integer> {
                 one.addProperty(
                         "since_last_contact_ms", known.sinceLastContact().toMillis());
             });
-            array.add(one);
-        }
-        json.add("controllers", array);
+            return one;
+        }));
         return json;
     }
 }

@@ -42,19 +42,13 @@ final class Converters {
         return plain;
     }
 
-    /// `high-watermark`, or an offset.
-    static TopicDeleteRecordsCommand.DeleteBefore deleteBefore(String text) {
-        if (text.equals("high-watermark")) {
-            return new TopicDeleteRecordsCommand.DeleteBefore(OptionalLong.empty());
-        }
+    /// Returns empty if the text is not an offset.
+    static OptionalLong offset(String text) {
         try {
-            if (OFFSET.matcher(text).matches()) {
-                return new TopicDeleteRecordsCommand.DeleteBefore(OptionalLong.of(Long.parseLong(text)));
-            }
+            return OFFSET.matcher(text).matches() ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
         } catch (NumberFormatException tooLarge) {
-            // Told below.
+            return OptionalLong.empty();
         }
-        throw new TypeConversionException("'" + text + "' is neither high-watermark nor an offset");
     }
 
     /// @throws IllegalArgumentException if a record cannot have this time

@@ -15,16 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(name = "dev", description = "Run a whole cluster in one process, for this machine only, until Ctrl-C.")
-final class DevCommand implements Callable<Integer> {
+final class DevCommand extends NodeCommand {
     /// One node talks to nobody, so its other ports must not get in the way of anything.
     private static final Map<String, String> DEFAULTS = Map.of(
             ConfigKeys.CLIENT_HOST.name(), "127.0.0.1",
@@ -37,14 +32,6 @@ final class DevCommand implements Callable<Integer> {
     private static final Map<String, String> FOR_KAFKA = Map.of(
             ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true",
             ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0");
-
-    private final NodeCommand node;
-
-    @Spec
-    private CommandSpec command = CommandSpec.create(); // Replaced by picocli.
-
-    @Mixin
-    private final NodeOptions options = new NodeOptions();
 
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes: 1, 3 or 5; default 1.")
     private int nodes = 1;
@@ -68,14 +55,10 @@ final class DevCommand implements Callable<Integer> {
                             + " the next free ports. Topics that these clients look for are created.")
     private Optional<String> kafka = Optional.empty();
 
-    DevCommand(Streams streams) {
-        this.node = new NodeCommand(streams, this::greeting);
-    }
-
     @Override
     public Integer call() throws NodeStartException, CommandFailed {
         if (nodes != 1 && nodes != 3 && nodes != 5) {
-            throw new ParameterException(command.commandLine(), "--nodes: 1, 3 or 5, not " + nodes);
+            throw usageError("--nodes: 1, 3 or 5, not " + nodes);
         }
         var flags = new ArrayList<Flag>();
         boolean anyPort = port.filter("0"::equals).isPresent();
@@ -97,13 +80,14 @@ final class DevCommand implements Callable<Integer> {
         return switch (result) {
             case ConfigResult.Valid(var config, var _)
             when nodes > 1 && !options.printConfig() -> runSeveral(config, defaults, flags);
-            case ConfigResult.Valid _, ConfigResult.Invalid _ -> node.run(result, options.printConfig());
+            case ConfigResult.Valid _, ConfigResult.Invalid _ -> run(result);
         };
     }
 
     /// With the console's address, and a command to try the port for Kafka's clients if it was asked for.
-    private String greeting(RunningNodes nodes) {
-        var ready = NodeCommand.ready(nodes)
+    @Override
+    String greeting(RunningNodes nodes) {
+        var ready = super.greeting(nodes)
                 + nodes.consoleAddress().map("%nconsole %s"::formatted).orElse("");
         var addresses = nodes.kafkaAddresses();
         return kafka.isEmpty() || addresses.isEmpty()
@@ -140,11 +124,11 @@ final class DevCommand implements Callable<Integer> {
             switch (options.load(defaults, flags)) {
                 case ConfigResult.Valid(var config, var _) -> configs.add(config);
                 case ConfigResult.Invalid invalid -> {
-                    return node.refused(invalid);
+                    return refused(invalid);
                 }
             }
         }
-        return node.serve(configs);
+        return serve(configs);
     }
 
     /// The first node has the port that was asked for, the others the next free ones.

@@ -1,6 +1,5 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.Explanation;
 import io.weirlog.client.Finding;
@@ -69,9 +68,7 @@ final class Explanations {
     static JsonObject json(Explanation explanation) {
         var json = new JsonObject();
         json.addProperty("summary", explanation.summary());
-        var findings = new JsonArray();
-        explanation.findings().forEach(finding -> findings.add(json(finding)));
-        json.add("findings", findings);
+        json.add("findings", Json.array(explanation.findings(), Explanations::json));
         json.addProperty("left_out", explanation.leftOut());
         return json;
     }
@@ -86,9 +83,7 @@ final class Explanations {
         });
         json.addProperty("cause", finding.cause());
         json.addProperty("remedy", finding.remedy());
-        var commands = new JsonArray();
-        finding.commands().forEach(commands::add);
-        json.add("commands", commands);
+        json.add("commands", Json.strings(finding.commands()));
         var about = new JsonObject();
         new TreeMap<>(finding.about()).forEach(about::addProperty);
         json.add("about", about);

@@ -2,9 +2,14 @@ package io.weirlog.cli;
 
 import picocli.CommandLine.Command;
 
-/// `weirlog group`: only the place where its commands hang.
 @Command(
         name = "group",
         description = "List, describe, seek and delete consumer groups.",
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            GroupListCommand.class,
+            GroupDescribeCommand.class,
+            GroupSeekCommand.class,
+            GroupDeleteCommand.class
+        })
 final class GroupCommand {}

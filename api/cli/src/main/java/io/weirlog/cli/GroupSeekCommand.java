@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -25,14 +24,9 @@ import picocli.CommandLine.Parameters;
             "Set where a group without members reads on: shows the old and the new offsets, and asks.",
             "Ends with 1 if that was not possible for some partition."
         })
-final class GroupSeekCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class GroupSeekCommand extends ClientCommand {
     @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
+    private final Confirmation confirmation = new Confirmation();
 
     @Parameters(paramLabel = "NAME", description = "The name of the group; it is made if it is not there.")
     private String name = "";
@@ -51,11 +45,6 @@ final class GroupSeekCommand implements Callable<Integer> {
 
     @Option(names = "--dry-run", description = "Show what would be set, and end.")
     private boolean dryRun;
-
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask.")
-    private boolean yes;
 
     /// One of the three.
     private static final class Destination {
@@ -86,10 +75,6 @@ final class GroupSeekCommand implements Callable<Integer> {
         }
     }
 
-    GroupSeekCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
@@ -97,20 +82,19 @@ final class GroupSeekCommand implements Callable<Integer> {
             if (dryRun) {
                 return tell(groups.planSeek(name, wanted()));
             }
-            if (yes) {
+            if (confirmation.isGiven()) {
                 return tell(groups.seek(name, wanted()));
             }
             var plan = groups.planSeek(name, wanted());
             if (!output.json()) {
-                streams.out().println(table(plan));
+                streams().out().println(table(plan));
             }
             var shown = shown(plan);
-            if (shown.isEmpty() || !Confirmation.ask(streams, "Set them?")) {
+            if (shown.isEmpty() || !Confirmation.ask(streams(), "Set them?")) {
                 var _ = complain(plan);
-                throw new CommandFailed(
-                        shown.isEmpty()
-                                ? "nothing was set: no partition can be"
-                                : "nothing was set: say yes, or give --yes");
+                throw shown.isEmpty()
+                        ? new CommandFailed("nothing was set: no partition can be")
+                        : Confirmation.declined("set");
             }
             // What was shown is what is set, whatever is written or grows old meanwhile.
             return Math.max(complain(plan), tell(groups.seek(name, shown)));
@@ -136,7 +120,7 @@ final class GroupSeekCommand implements Callable<Integer> {
     }
 
     private int tell(List<SeekOutcome> outcomes) {
-        output.print(streams.out(), () -> table(outcomes), () -> json(outcomes));
+        print(() -> table(outcomes), () -> json(outcomes));
         return complain(outcomes);
     }
 
@@ -146,7 +130,7 @@ final class GroupSeekCommand implements Callable<Integer> {
         for (var outcome : outcomes) {
             if (outcome.refused().isPresent()) {
                 code = ExitCode.SOFTWARE;
-                streams.err().println("weirlog: " + outcome.partition() + ": " + why(outcome));
+                streams().report(outcome.partition() + ": " + why(outcome));
             }
         }
         return code;
@@ -160,19 +144,18 @@ final class GroupSeekCommand implements Callable<Integer> {
 
     private static String table(List<SeekOutcome> outcomes) {
         var table = new TextTable("PARTITION", "OLD OFFSET", "NEW OFFSET");
-        outcomes.forEach(one -> table.row(one.partition(), Groups.number(one.before()), Groups.number(one.after())));
+        outcomes.forEach(
+                one -> table.row(one.partition(), Quantities.orDash(one.before()), Quantities.orDash(one.after())));
         return table.toString();
     }
 
     private static JsonArray json(List<SeekOutcome> outcomes) {
-        var array = new JsonArray();
-        outcomes.forEach(one -> {
-            var json = Groups.json(one.partition());
-            Groups.addNumber(json, "old_offset", one.before());
-            Groups.addNumber(json, "new_offset", one.after());
+        return Json.array(outcomes, one -> {
+            var json = Json.partition(one.partition());
+            json.add("old_offset", Json.numberOrNull(one.before()));
+            json.add("new_offset", Json.numberOrNull(one.after()));
             json.addProperty("problem", why(one));
-            array.add(json);
+            return json;
         });
-        return array;
     }
 }

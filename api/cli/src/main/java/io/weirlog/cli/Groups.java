@@ -1,16 +1,12 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import io.weirlog.client.GroupDescription;
 import io.weirlog.client.GroupState;
 import io.weirlog.client.PartitionRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /// Groups as people and programs read them.
@@ -52,9 +48,9 @@ final class Groups {
         var table = new TextTable("PARTITION", "COMMITTED", "HIGH WATERMARK", "LAG", "BEHIND FOR", "MEMBER");
         partitions.forEach(one -> table.row(
                 one.partition(),
-                number(one.committed()),
-                number(one.highWatermark()),
-                number(one.lagRecords()),
+                Quantities.orDash(one.committed()),
+                Quantities.orDash(one.highWatermark()),
+                Quantities.orDash(one.lagRecords()),
                 one.lagAge().map(Groups::age).orElse("-"),
                 one.member().orElse("-")));
         return table;
@@ -63,10 +59,6 @@ final class Groups {
     /// In whole seconds, or milliseconds where that would be none.
     private static String age(Duration age) {
         return age.isZero() || age.toSeconds() > 0 ? age.toSeconds() + "s" : age.toMillis() + "ms";
-    }
-
-    static String number(OptionalLong value) {
-        return value.isPresent() ? Long.toString(value.getAsLong()) : "-";
     }
 
     private static String names(List<PartitionRef> partitions) {
@@ -81,12 +73,8 @@ final class Groups {
         json.addProperty("state", state(group.state()));
         json.addProperty("reason", group.reason());
         json.addProperty("coordinator", group.coordinator().broker().value());
-        var members = new JsonArray();
-        group.members().forEach(member -> members.add(json(member)));
-        json.add("members", members);
-        var partitions = new JsonArray();
-        group.partitions().forEach(partition -> partitions.add(json(partition)));
-        json.add("partitions", partitions);
+        json.add("members", Json.array(group.members(), Groups::json));
+        json.add("partitions", Json.array(group.partitions(), Groups::json));
         return json;
     }
 
@@ -96,39 +84,19 @@ final class Groups {
         json.addProperty("instance", member.instance().orElse(""));
         json.addProperty("client_id", member.clientId());
         json.addProperty("epoch", member.epoch());
-        json.add("assigned", json(member.assigned()));
-        json.add("revoking", json(member.revoking()));
+        json.add("assigned", Json.array(member.assigned(), Json::partition));
+        json.add("revoking", Json.array(member.revoking(), Json::partition));
         return json;
-    }
-
-    private static JsonArray json(List<PartitionRef> partitions) {
-        var array = new JsonArray();
-        partitions.forEach(partition -> array.add(json(partition)));
-        return array;
     }
 
     private static JsonObject json(GroupDescription.Partition partition) {
-        var json = json(partition.partition());
-        addNumber(json, "committed", partition.committed());
-        addNumber(json, "high_watermark", partition.highWatermark());
-        addNumber(json, "lag_records", partition.lagRecords());
-        addNumber(
-                json,
-                "lag_age_ms",
-                partition.lagAge().map(age -> OptionalLong.of(age.toMillis())).orElseGet(OptionalLong::empty));
+        var json = Json.partition(partition.partition());
+        json.add("committed", Json.numberOrNull(partition.committed()));
+        json.add("high_watermark", Json.numberOrNull(partition.highWatermark()));
+        json.add("lag_records", Json.numberOrNull(partition.lagRecords()));
+        json.addProperty(
+                "lag_age_ms", partition.lagAge().map(Duration::toMillis).orElse(null));
         json.addProperty("member", partition.member().orElse(""));
         return json;
-    }
-
-    static JsonObject json(PartitionRef partition) {
-        var json = new JsonObject();
-        json.addProperty("topic", partition.topic());
-        json.addProperty("partition", partition.partition());
-        return json;
-    }
-
-    /// Null where there is none.
-    static void addNumber(JsonObject json, String name, OptionalLong value) {
-        json.add(name, value.isPresent() ? new JsonPrimitive(value.getAsLong()) : JsonNull.INSTANCE);
     }
 }

@@ -9,12 +9,11 @@ final class Interruption implements AutoCloseable {
 
     private final Results out;
     private final CountDownLatch ended = new CountDownLatch(1);
-    private final Thread hook = new Thread(this::awaitEnd);
+    private final ShutdownHook hook = new ShutdownHook("weirlog-interrupted", this::awaitEnd);
     private volatile boolean requested;
 
     Interruption(Results out) {
         this.out = out;
-        Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /// Whether the command is to come to its end.
@@ -35,13 +34,6 @@ final class Interruption implements AutoCloseable {
     public void close() {
         out.flush();
         ended.countDown();
-        if (!requested) {
-            try {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            } catch (IllegalStateException ending) {
-                // It runs already, and has nothing to wait for.
-                return;
-            }
-        }
+        hook.close();
     }
 }

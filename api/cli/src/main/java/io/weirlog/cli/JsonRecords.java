@@ -45,14 +45,12 @@ final class JsonRecords {
                         "timestamp", Instant.ofEpochMilli(millis).toString()));
         addBytes(json, "key", record.key());
         addBytes(json, "value", record.value());
-        var headers = new JsonArray();
-        record.headers().forEach(header -> {
+        json.add("headers", Json.array(record.headers(), header -> {
             var entry = new JsonObject();
             entry.addProperty("key", header.key());
             addBytes(entry, "value", header.value());
-            headers.add(entry);
-        });
-        json.add("headers", headers);
+            return entry;
+        }));
         return json;
     }
 

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/// `weirlog log`: only the place where its commands hang.
 @Command(
         name = "log",
         description = "Look into the files of partitions that no node has open.",
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {LogDumpCommand.class, LogVerifyCommand.class, LogStatsCommand.class})
 final class LogCommand {
     static final String DIRECTORY = "A partition's directory, or a folder of such directories.";
 

@@ -14,33 +14,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Prints one line for each thing that is in the files, in the words of their formats.
 @Command(name = "dump", description = "Print batches, index entries, epochs and producers, one on a line.")
-final class LogDumpCommand implements Callable<Integer> {
+final class LogDumpCommand extends OutputCommand {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
-
-    private final Streams streams;
 
     @Parameters(paramLabel = "DIR", description = LogCommand.DIRECTORY)
     private Path directory = Path.of("");
 
     @Option(names = "--records", description = "Print the records too: offset, time and sizes.")
     private boolean records;
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    LogDumpCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws IOException, CommandFailed {
@@ -193,7 +182,7 @@ final class LogDumpCommand implements Callable<Integer> {
     }
 
     private void print(JsonObject line) {
-        output.print(streams.out(), () -> text(line), () -> line);
+        print(() -> text(line), () -> line);
     }
 
     private static String text(JsonObject line) {

@@ -9,25 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "stats", description = "Show sizes, counts, compression, producers and times.")
-final class LogStatsCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class LogStatsCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = LogCommand.DIRECTORY)
     private Path directory = Path.of("");
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    LogStatsCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws IOException, CommandFailed {
@@ -35,7 +24,7 @@ final class LogStatsCommand implements Callable<Integer> {
         for (var log : LogCommand.find(directory)) {
             all.put(log.directory().toString(), LogStats.of(log));
         }
-        output.print(streams.out(), () -> table(all), () -> {
+        print(() -> table(all), () -> {
             var json = new JsonObject();
             all.forEach((name, stats) -> json.add(name, json(stats)));
             return json;

@@ -13,21 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "verify",
         description = "Check batches, offsets, epochs, indexes and all other files; name the place of each fault.")
-final class LogVerifyCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class LogVerifyCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = LogCommand.DIRECTORY)
     private Path directory = Path.of("");
 
@@ -51,13 +47,6 @@ final class LogVerifyCommand implements Callable<Integer> {
             description = "Compare nothing from this offset on, such as the high watermark.")
     private long upTo = Long.MAX_VALUE;
 
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    LogVerifyCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, CommandFailed {
         var logs = LogCommand.find(directory);
@@ -66,7 +55,7 @@ final class LogVerifyCommand implements Callable<Integer> {
         for (var log : logs) {
             totalBytes += log.sizeBytes();
         }
-        try (var progress = Progress.ofBytes(streams, "verify", totalBytes)) {
+        try (var progress = Progress.ofBytes(streams(), "verify", totalBytes)) {
             var doneBytes = 0L;
             for (var log : logs) {
                 var before = doneBytes;
@@ -76,10 +65,7 @@ final class LogVerifyCommand implements Callable<Integer> {
             }
         }
         var comparisons = compare == null ? Map.<LogFiles, LogComparison>of() : compare(logs, compare, findings);
-        output.print(
-                streams.out(),
-                () -> text(logs.size(), findings, comparisons),
-                () -> json(logs.size(), findings, comparisons));
+        print(() -> text(logs.size(), findings, comparisons), () -> json(logs.size(), findings, comparisons));
         return findings.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -128,15 +114,13 @@ final class LogVerifyCommand implements Callable<Integer> {
     private static JsonObject json(int logs, List<Finding> findings, Map<LogFiles, LogComparison> comparisons) {
         var json = new JsonObject();
         json.addProperty("logs", logs);
-        var array = new JsonArray();
-        findings.forEach(finding -> {
+        json.add("findings", Json.array(findings, finding -> {
             var entry = new JsonObject();
             entry.addProperty("file", finding.file().toString());
             entry.addProperty("position", finding.position());
             entry.addProperty("problem", finding.problem());
-            array.add(entry);
-        });
-        json.add("findings", array);
+            return entry;
+        }));
         if (!comparisons.isEmpty()) {
             var compared = new JsonArray();
             comparisons.forEach((log, comparison) -> {

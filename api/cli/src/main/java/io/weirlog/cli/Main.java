@@ -45,14 +45,13 @@ public final class Main {
     }
 
     private static CommandLine commandLine(Streams streams, List<Subcommands.Entry> subcommands) {
-        var root = new WeirlogCommand();
+        var root = new WeirlogCommand(streams);
         var errors = new ErrorLines(root);
         var commandLine = new CommandLine(root);
-        subcommands.forEach(entry -> commandLine.addSubcommand(entry.factory().apply(streams)));
+        subcommands.forEach(entry -> commandLine.addSubcommand(entry.factory().get()));
         return commandLine
                 .registerConverter(Duration.class, Converters::duration)
                 .registerConverter(StartAt.class, Converters::startAt)
-                .registerConverter(TopicDeleteRecordsCommand.DeleteBefore.class, Converters::deleteBefore)
                 .setOut(new PrintWriter(streams.out(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(streams.err(), true, StandardCharsets.UTF_8))
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -8,11 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Prints one line for each snapshot and each entry of the log, or for each thing that a cluster knows of.
@@ -22,25 +20,14 @@ import picocli.CommandLine.Parameters;
             "Print snapshots and log entries, one on a line.",
             "Of a running cluster: controllers, brokers, topics and partitions as they are now."
         })
-final class MetadataDumpCommand implements Callable<Integer> {
+final class MetadataDumpCommand extends ClientCommand {
     private final Gson gson = new GsonBuilder().disableHtmlEscaping().create();
-    private final Streams streams;
 
     @Parameters(
             arity = "0..1",
             paramLabel = "DIR",
             description = {MetadataCommand.DIRECTORY, "Without it, a running cluster is asked."})
     private Optional<Path> directory = Optional.empty();
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    MetadataDumpCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws IOException, MetadataFilesException {
@@ -56,7 +43,7 @@ final class MetadataDumpCommand implements Callable<Integer> {
     }
 
     private void print(Map<String, Object> line) {
-        output.print(streams.out(), () -> text(line), () -> gson.toJsonTree(line));
+        print(() -> text(line), () -> gson.toJsonTree(line));
     }
 
     private static String text(Map<String, Object> line) {

@@ -1,15 +1,12 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.metadata.inspect.MetadataFilesException;
 import io.weirlog.metadata.inspect.SoleVoter;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,26 +16,17 @@ import picocli.CommandLine.Parameters;
             "Make a controller the only one, where the majority of them is lost for good.",
             "What only the others knew is lost. They must never start again with their old metadata folders: they could go on as a second cluster."
         })
-final class MetadataForceSingleCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class MetadataForceSingleCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = "The data folder of a controller that is stopped.")
     private Path directory = Path.of("");
 
     @Option(names = "--dry-run", description = "Only tell what would be changed.")
     private boolean dryRun;
 
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    MetadataForceSingleCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, MetadataFilesException {
         var result = SoleVoter.make(directory, dryRun);
-        output.print(streams.out(), () -> text(result), () -> json(result));
+        print(() -> text(result), () -> json(result));
         return ExitCode.OK;
     }
 
@@ -52,9 +40,7 @@ final class MetadataForceSingleCommand implements Callable<Integer> {
     private static JsonObject json(SoleVoter.Result result) {
         var json = new JsonObject();
         json.addProperty("controller", result.voter().value());
-        var former = new JsonArray();
-        result.former().forEach(id -> former.add(id.value()));
-        json.add("former_controllers", former);
+        json.add("former_controllers", Json.ids(result.former()));
         json.addProperty("metadata_index", result.index());
         return json;
     }

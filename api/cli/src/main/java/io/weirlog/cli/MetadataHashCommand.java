@@ -3,7 +3,6 @@ package io.weirlog.cli;
 import com.google.gson.JsonObject;
 import io.weirlog.metadata.inspect.MetadataFilesException;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -14,18 +13,9 @@ import picocli.CommandLine.Mixin;
             "Print the hash of the metadata at an entry of the log.",
             "All controllers have the same hash at the same entry."
         })
-final class MetadataHashCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class MetadataHashCommand extends OutputCommand {
     @Mixin
     private final MetadataSource source = new MetadataSource();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    MetadataHashCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws IOException, MetadataFilesException, CommandFailed {
@@ -42,7 +32,7 @@ final class MetadataHashCommand implements Callable<Integer> {
     }
 
     private void print(long index, String hash, String more, Number value) {
-        output.print(streams.out(), () -> index + " " + hash, () -> {
+        print(() -> index + " " + hash, () -> {
             var json = new JsonObject();
             json.addProperty("index", index);
             json.addProperty("hash", hash);

@@ -5,10 +5,8 @@ import io.weirlog.metadata.inspect.MetadataFilesException;
 import io.weirlog.metadata.inspect.RaftLogRepair;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,26 +16,17 @@ import picocli.CommandLine.Parameters;
             "Cut the torn end off the metadata log of a cluster's only controller, after keeping a copy.",
             "For a node that refuses to start after a loss of power. One controller of several is not repaired: remove it, move its metadata folder away, and add it again."
         })
-final class MetadataRepairCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class MetadataRepairCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = "The data folder of a node that is stopped.")
     private Path directory = Path.of("");
 
     @Option(names = "--dry-run", description = "Only tell what would be cut.")
     private boolean dryRun;
 
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    MetadataRepairCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, MetadataFilesException {
         var result = RaftLogRepair.repair(directory, dryRun);
-        output.print(streams.out(), () -> text(result), () -> json(result));
+        print(() -> text(result), () -> json(result));
         return ExitCode.OK;
     }
 

@@ -21,17 +21,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "migrate",
@@ -40,19 +35,8 @@ import picocli.CommandLine.Spec;
             "Copies what there is, compares it, and can be run again at any time to go on. Until --finish nobody else"
                     + " can write to the copies, and Kafka stays in use. Ends with 1 if something was not moved."
         })
-final class MigrateCommand implements Callable<Integer> {
+final class MigrateCommand extends ClientCommand {
     private static final String ADDRESSES = "bootstrap.servers";
-
-    private final Streams streams;
-
-    @Spec
-    private CommandSpec command = CommandSpec.create(); // Replaced by picocli.
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Option(names = "--from", paramLabel = "HOST:PORT,...", description = "Brokers of the Kafka cluster.")
     private Optional<String> from = Optional.empty();
@@ -110,10 +94,6 @@ final class MigrateCommand implements Callable<Integer> {
     @Option(names = "--no-compare", description = "Do not read the copies back to compare them with the originals.")
     private boolean noCompare;
 
-    MigrateCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
         var terms = new Terms(
@@ -136,7 +116,7 @@ final class MigrateCommand implements Callable<Integer> {
             }
             tellLeftOut(plan);
             // The process ends as soon as this is closed.
-            try (var interruption = new Interruption(streams.out())) {
+            try (var interruption = new Interruption(streams().out())) {
                 return tell(run(migration, plan, interruption));
             }
         }
@@ -161,7 +141,7 @@ final class MigrateCommand implements Callable<Integer> {
         }
         from.ifPresent(addresses -> properties.put(ADDRESSES, addresses));
         if (!properties.containsKey(ADDRESSES)) {
-            throw new ParameterException(command.commandLine(), "name the Kafka cluster: --from host:port");
+            throw usageError("name the Kafka cluster: --from host:port");
         }
         return properties;
     }
@@ -183,7 +163,7 @@ final class MigrateCommand implements Callable<Integer> {
     private Outcome run(Migration migration, List<TopicPlan> plan, Interruption interruption)
             throws InterruptedException {
         var done = new AtomicLong();
-        try (var progress = Progress.ofRecords(streams, "moving", migration.work(plan))) {
+        try (var progress = Progress.ofRecords(streams(), "moving", migration.work(plan))) {
             return migration.run(plan, new Watcher() {
                 @Override
                 public void advanced(long offsets) {
@@ -202,29 +182,28 @@ final class MigrateCommand implements Callable<Integer> {
         for (var topic : plan) {
             if (topic.copy() instanceof TopicPlan.Copy.Missing
                     && !topic.topic().leftOut().isEmpty()) {
-                streams.err()
-                        .println(
-                                ErrorLines.oneLine("weirlog: " + topic.name() + ": configs that Weirlog does not have: "
-                                        + String.join(", ", topic.topic().leftOut())));
+                streams()
+                        .report(topic.name() + ": configs that Weirlog does not have: "
+                                + String.join(", ", topic.topic().leftOut()));
             }
         }
     }
 
     private int tell(Outcome outcome) {
-        output.print(streams.out(), () -> MigrateOutput.table(outcome, finish), () -> MigrateOutput.json(outcome));
+        print(() -> MigrateOutput.table(outcome, finish), () -> MigrateOutput.json(outcome));
         outcome.topics().forEach(topic -> remark("topic " + topic.name(), topic.notes(), topic.problem()));
         outcome.groups().forEach(group -> remark("group " + group.name(), List.of(), group.problem()));
         return outcome.isComplete() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private int tell(List<Forecast> forecasts) {
-        output.print(streams.out(), () -> MigrateOutput.table(forecasts), () -> MigrateOutput.json(forecasts));
+        print(() -> MigrateOutput.table(forecasts), () -> MigrateOutput.json(forecasts));
         forecasts.forEach(topic -> remark("topic " + topic.plan().name(), topic.notes(), topic.problem()));
         return forecasts.stream().allMatch(topic -> topic.problem().isEmpty()) ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private void remark(String what, List<String> notes, Optional<String> problem) {
         Stream.concat(notes.stream().map(note -> "note: " + note), problem.stream())
-                .forEach(text -> streams.err().println("weirlog: " + ErrorLines.oneLine(what + ": " + text)));
+                .forEach(text -> streams().report(what + ": " + text));
     }
 }

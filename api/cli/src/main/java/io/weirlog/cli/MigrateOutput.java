@@ -41,20 +41,18 @@ final class MigrateOutput {
     }
 
     static JsonArray json(List<Forecast> forecasts) {
-        var array = new JsonArray();
-        for (var forecast : forecasts) {
+        return Json.array(forecasts, forecast -> {
             var topic = forecast.plan();
             var json = new JsonObject();
             json.addProperty("topic", topic.name());
             json.addProperty("partitions", topic.topic().partitions());
             json.addProperty("offsets_to_copy", topic.toCopy());
             json.addProperty("in_weirlog", words(topic.copy()));
-            json.add("configs_left_out", array(topic.topic().leftOut()));
-            json.add("notes", array(forecast.notes()));
+            json.add("configs_left_out", Json.strings(topic.topic().leftOut()));
+            json.add("notes", Json.strings(forecast.notes()));
             json.addProperty("problem", forecast.problem().orElse(""));
-            array.add(json);
-        }
-        return array;
+            return json;
+        });
     }
 
     static String table(Outcome outcome, boolean finish) {
@@ -95,7 +93,7 @@ final class MigrateOutput {
             json.addProperty("records_compared", topic.compared());
             json.addProperty("state", word(topic.state()));
             json.addProperty("problem", topic.problem().orElse(""));
-            json.add("notes", array(topic.notes()));
+            json.add("notes", Json.strings(topic.notes()));
             topics.add(json);
         }
         var groups = new JsonArray();
@@ -110,11 +108,5 @@ final class MigrateOutput {
         json.add("topics", topics);
         json.add("groups", groups);
         return json;
-    }
-
-    private static JsonArray array(List<String> texts) {
-        var array = new JsonArray();
-        texts.forEach(array::add);
-        return array;
     }
 }

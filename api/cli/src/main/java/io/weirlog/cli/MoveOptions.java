@@ -1,14 +1,13 @@
 package io.weirlog.cli;
 
 import java.time.Duration;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// How the commands that move partitions go about it.
 final class MoveOptions {
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask.")
-    private boolean yes;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Option(names = "--dry-run", description = "Only show the plan.")
     private boolean dryRun;
@@ -22,8 +21,8 @@ final class MoveOptions {
             description = "How long to watch; the moves go on afterwards. Default: until they are through.")
     private Duration timeout = Duration.ofDays(365);
 
-    boolean yes() {
-        return yes;
+    Confirmation confirmation() {
+        return confirmation;
     }
 
     boolean dryRun() {

@@ -15,31 +15,27 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 
-/// What `dev` and `server` have in common: a node in the foreground, for as long as nobody ends the process.
-final class NodeCommand {
+/// The common part of `dev` and `server`: runs nodes in the foreground until the process is stopped.
+abstract class NodeCommand extends BaseCommand {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
 
-    private final Streams streams;
-    private final Function<RunningNodes, String> greeting;
+    @Mixin
+    final NodeOptions options = new NodeOptions();
 
-    /// @param greeting what to print once the nodes serve; not for those who read JSON
-    NodeCommand(Streams streams, Function<RunningNodes, String> greeting) {
-        this.streams = streams;
-        this.greeting = greeting;
-    }
-
-    static String ready(RunningNodes nodes) {
+    /// The text to print once the nodes serve, unless the log is JSON.
+    String greeting(RunningNodes nodes) {
         return "ready " + nodes.addresses();
     }
 
     /// Runs the node, or shows its configuration, or what is wrong with that.
-    int run(ConfigResult result, boolean printConfig) throws NodeStartException, CommandFailed {
+    int run(ConfigResult result) throws NodeStartException, CommandFailed {
         return switch (result) {
             case ConfigResult.Invalid invalid -> refused(invalid);
             case ConfigResult.Valid valid
-            when printConfig -> {
-                streams.out().println(table(valid.settings()));
+            when options.printConfig() -> {
+                streams().out().println(table(valid.settings()));
                 yield ExitCode.OK;
             }
             case ConfigResult.Valid valid -> serve(List.of(valid.config()));
@@ -48,8 +44,7 @@ final class NodeCommand {
 
     /// Says what is wrong with a configuration.
     int refused(ConfigResult.Invalid invalid) {
-        invalid.problems()
-                .forEach(problem -> streams.err().println("weirlog: " + ErrorLines.oneLine(problem.toString())));
+        invalid.problems().forEach(problem -> streams().report(problem.toString()));
         return ExitCode.USAGE;
     }
 
@@ -64,7 +59,7 @@ final class NodeCommand {
             Logging.trail(trail.get());
         }
         return switch (first.loggingFormat()) {
-            case TEXT -> serveUntilFailure(configs, nodes -> streams.out().println(greeting.apply(nodes)));
+            case TEXT -> serveUntilFailure(configs, nodes -> streams().out().println(greeting(nodes)));
             case JSON -> serveInJson(configs);
         };
     }
@@ -86,7 +81,7 @@ final class NodeCommand {
             Runtime.getRuntime()
                     .addShutdownHook(Thread.ofPlatform().name("weirlog-stop").unstarted(nodes::close));
             ready.accept(nodes);
-            streams.out().flush();
+            streams().out().flush();
             // Nothing else ends this wait: it is what the command is for.
             var cause = nodes.failure().join();
             throw new CommandFailed("the node cannot go on: " + ErrorLines.describe(cause), cause);

@@ -44,9 +44,7 @@ final class PartitionMoves {
         if (options.dryRun()) {
             return ExitCode.OK;
         }
-        if (!options.yes() && !Confirmation.ask(streams, "Move them?")) {
-            throw new CommandFailed("nothing was moved: say yes, or give --yes");
-        }
+        options.confirmation().require(streams, "Move them?", "moved");
         var targets = new TreeMap<PartitionRef, List<BrokerId>>();
         plan.forEach(move -> targets.put(move.partition(), move.target()));
         var refused = client.reassignments().start(targets);
@@ -110,16 +108,11 @@ final class PartitionMoves {
     }
 
     private void tell(Map<PartitionRef, WeirlogException> refused) {
-        refused.forEach((partition, why) -> streams.err()
-                .println("weirlog: " + partition + ": " + ErrorLines.oneLine(String.valueOf(why.getMessage()))));
+        refused.forEach((partition, why) -> streams.report(partition + ": " + why.getMessage()));
     }
 
     private void say(String text, String state) {
-        output.print(streams.out(), () -> text, () -> {
-            var json = new JsonObject();
-            json.addProperty("state", state);
-            return json;
-        });
+        output.print(streams.out(), () -> text, () -> Json.object("state", state));
     }
 
     // The plan, and what is under way, for people and for programs.
@@ -154,11 +147,9 @@ final class PartitionMoves {
     private static JsonObject planJson(List<ReplicaMove> plan, MoveSizes sizes) {
         var moves = new JsonArray();
         for (var move : plan) {
-            var json = new JsonObject();
-            json.addProperty("topic", move.partition().topic());
-            json.addProperty("partition", move.partition().partition());
-            json.add("from", ids(move.current()));
-            json.add("to", ids(move.target()));
+            var json = Json.partition(move.partition());
+            json.add("from", Json.ids(move.current()));
+            json.add("to", Json.ids(move.target()));
             json.addProperty("bytes_to_copy", bytes(move, sizes));
             moves.add(json);
         }
@@ -184,23 +175,13 @@ final class PartitionMoves {
     }
 
     private static JsonArray json(List<OngoingMove> ongoing, MoveSizes sizes) {
-        var array = new JsonArray();
-        for (var move : ongoing) {
-            var json = new JsonObject();
-            json.addProperty("topic", move.partition().topic());
-            json.addProperty("partition", move.partition().partition());
-            json.add("adding", ids(move.adding()));
-            json.add("removing", ids(move.removing()));
+        return Json.array(ongoing, move -> {
+            var json = Json.partition(move.partition());
+            json.add("adding", Json.ids(move.adding()));
+            json.add("removing", Json.ids(move.removing()));
             json.addProperty("bytes_left", sizes.missingBytes(move.partition(), move.adding()));
-            array.add(json);
-        }
-        return array;
-    }
-
-    private static JsonArray ids(List<BrokerId> brokers) {
-        var array = new JsonArray();
-        brokers.forEach(broker -> array.add(broker.value()));
-        return array;
+            return json;
+        });
     }
 
     private static String brokers(List<BrokerId> brokers) {

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,12 +25,10 @@ import picocli.CommandLine.Option;
         name = "probe",
         description = "Ask the node on this machine whether it is ready, at its http.port.",
         exitCodeList = {"0:it is", "1:it is not, or does not answer", "2:called wrongly"})
-final class ProbeCommand implements Callable<Integer> {
+final class ProbeCommand extends BaseCommand {
     private static final int ANSWER_BYTES_MAX = 4 * 1024;
     private static final String LOOPBACK = "127.0.0.1";
     private static final Set<String> EVERY_ADDRESS = Set.of("0.0.0.0", "::");
-
-    private final Streams streams;
 
     @Option(
             names = "--http-port",
@@ -54,10 +51,6 @@ final class ProbeCommand implements Callable<Integer> {
     @Option(names = "--timeout", paramLabel = "TIME", description = "How long to wait; default 2s.")
     private Duration timeout = Duration.ofSeconds(2);
 
-    ProbeCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         var uri = URI.create("http://" + address() + (alive ? "/healthz" : "/readyz"));
@@ -69,7 +62,7 @@ final class ProbeCommand implements Callable<Integer> {
             boolean ok = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
             try (var body = ok ? connection.getInputStream() : connection.getErrorStream()) {
                 var answer = body == null ? new byte[0] : body.readNBytes(ANSWER_BYTES_MAX);
-                streams.out().println(new String(answer, StandardCharsets.UTF_8).strip());
+                streams().out().println(new String(answer, StandardCharsets.UTF_8).strip());
             }
             return ok ? ExitCode.OK : ExitCode.SOFTWARE;
         } catch (IOException e) {

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -17,16 +16,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "produce", description = "Write lines to a topic, each as a record.")
-final class ProduceCommand implements Callable<Integer> {
+final class ProduceCommand extends ClientCommand {
     private static final Duration INTERRUPTED_MAX = Duration.ofSeconds(2);
-
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final ProducerFlags flags = new ProducerFlags();
@@ -57,10 +48,6 @@ final class ProduceCommand implements Callable<Integer> {
     /// A signal ends the process.
     private volatile boolean ending;
 
-    ProduceCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException, CommandFailed {
         var tally = new SendTally();
@@ -69,25 +56,21 @@ final class ProduceCommand implements Callable<Integer> {
         try (var input = open();
                 var client = bootstrap.client();
                 var producer = client.producer(flags.options());
-                var progress = Progress.ofBytes(streams, "write", sizeBytes())) {
+                var progress = Progress.ofBytes(streams(), "write", sizeBytes())) {
             TopicCheck.require(client, topic, partition);
             var lines = new LineSender(
                     new RecordLines(
-                            topic, partition, records, note -> streams.err().println("weirlog: " + note)),
+                            topic, partition, records, note -> streams().err().println("weirlog: " + note)),
                     producer,
                     tally,
                     progress);
-            var interrupted = new Thread(() -> tellInterrupted(producer, tally));
-            Runtime.getRuntime().addShutdownHook(interrupted);
-            try {
-                bytes = printAcks ? lines.sendPrinting(input, streams.out(), output) : lines.send(input);
+            try (var _ = new ShutdownHook("weirlog-interrupted", () -> tellInterrupted(producer, tally))) {
+                bytes = printAcks ? lines.sendPrinting(input, streams().out(), output) : lines.send(input);
             } catch (IllegalStateException closed) {
                 if (!ending) {
                     throw closed;
                 }
                 return ExitCode.SOFTWARE; // The other thread says what there is to say.
-            } finally {
-                forget(interrupted);
             }
         }
         summarize(tally, bytes, Duration.ofNanos(System.nanoTime() - begun));
@@ -104,23 +87,13 @@ final class ProduceCommand implements Callable<Integer> {
         } catch (WeirlogException notDone) {
             // The sums say how many may be in the log.
         }
-        streams.err().println("weirlog: interrupted: " + tally.sums());
-    }
-
-    private static void forget(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException ending) {
-            // It runs already, and says what there is to say.
-            return;
-        }
+        streams().err().println("weirlog: interrupted: " + tally.sums());
     }
 
     private void summarize(SendTally tally, long bytes, Duration duration) throws CommandFailed {
         var failures = tally.failures();
         if (output.json() || failures.isEmpty()) {
-            output.print(
-                    streams.out(),
+            print(
                     () -> "produced " + Quantities.work(tally.acknowledged(), bytes, duration) + " to " + topic,
                     () -> json(tally, bytes, duration));
         }
@@ -141,7 +114,7 @@ final class ProduceCommand implements Callable<Integer> {
     }
 
     private InputStream open() throws IOException {
-        return file.equals("-") ? streams.in() : Files.newInputStream(Path.of(file));
+        return file.equals("-") ? streams().in() : Files.newInputStream(Path.of(file));
     }
 
     private long sizeBytes() throws IOException {

@@ -2,6 +2,7 @@ package io.weirlog.cli;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.OptionalLong;
 
 /// Counts, sizes and rates for people.
 final class Quantities {
@@ -19,6 +20,10 @@ final class Quantities {
 
     static String number(long value) {
         return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    static String orDash(OptionalLong value) {
+        return value.isPresent() ? Long.toString(value.getAsLong()) : "-";
     }
 
     /// In powers of 1024, with one digit after the point.

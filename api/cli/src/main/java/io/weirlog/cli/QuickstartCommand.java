@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -14,10 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "quickstart",
         description = "Write a file to a cluster of one node, read it back and compare, to see that everything works.")
-final class QuickstartCommand implements Callable<Integer> {
+final class QuickstartCommand extends BaseCommand {
     private static final String TEXT_BY_DEFAULT = "quickstart.txt";
-
-    private final Streams streams;
 
     @Option(
             names = {"-f", "--file"},
@@ -40,17 +37,13 @@ final class QuickstartCommand implements Callable<Integer> {
             description = "How many partitions the topic has; default 3.")
     private Optional<Integer> partitions = Optional.empty();
 
-    QuickstartCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, CommandFailed, NodeStartException {
         try (var scratch = new TemporaryFolder()) {
             var input = input(scratch.path().resolve("input"));
             var plan = new Quickstart.Plan(
                     input, dataDir.orElse(scratch.path().resolve("data")), dataDir.isEmpty(), topic, partitions);
-            return new Quickstart(streams, plan).run() ? ExitCode.OK : ExitCode.SOFTWARE;
+            return new Quickstart(streams(), plan).run() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
     }
 
@@ -60,7 +53,7 @@ final class QuickstartCommand implements Callable<Integer> {
             Files.newInputStream(file.get()).close();
             return QuickstartInput.ofFile(file.get());
         }
-        try (var stream = file.isPresent() ? streams.in() : textByDefault()) {
+        try (var stream = file.isPresent() ? streams().in() : textByDefault()) {
             return QuickstartInput.ofStream(stream, spool);
         }
     }

@@ -1,30 +1,17 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.weirlog.client.QuotaKey;
 import java.util.EnumSet;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "delete", description = "Delete all limits of a user or a client.")
-final class QuotaDeleteCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class QuotaDeleteCommand extends ClientCommand {
     @Mixin
     private final QuotaSubjectOptions subject = new QuotaSubjectOptions();
-
-    QuotaDeleteCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws CommandFailed {
@@ -36,11 +23,9 @@ final class QuotaDeleteCommand implements Callable<Integer> {
             }
             access.alterQuota(whose, Map.of(), EnumSet.allOf(QuotaKey.class));
         }
-        output.print(streams.out(), () -> "deleted the quota of " + QuotaSubjectOptions.text(whose), () -> {
-            var json = new JsonObject();
-            json.addProperty("deleted", true);
-            return json;
-        });
+        print(
+                () -> "deleted the quota of " + QuotaSubjectOptions.text(whose),
+                () -> Json.object("deleted", new JsonPrimitive(true)));
         return ExitCode.OK;
     }
 }

@@ -11,30 +11,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 
 @Command(name = "list", description = "List all quotas.")
-final class QuotaListCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    QuotaListCommand(Streams streams) {
-        this.streams = streams;
-    }
-
+final class QuotaListCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
             var quotas = client.admin().access().listQuotas();
-            output.print(streams.out(), () -> text(quotas), () -> json(quotas));
+            print(() -> text(quotas), () -> json(quotas));
         }
         return ExitCode.OK;
     }
@@ -64,15 +50,13 @@ final class QuotaListCommand implements Callable<Integer> {
     }
 
     private static JsonArray json(List<Quota> quotas) {
-        var array = new JsonArray();
-        for (var quota : quotas) {
+        return Json.array(quotas, quota -> {
             var json = new JsonObject();
             add(json, "user", quota.subject().user());
             add(json, "client_id", quota.subject().clientId());
             json.add("limits", json(quota.limits()));
-            array.add(json);
-        }
-        return array;
+            return json;
+        });
     }
 
     private static void add(JsonObject json, String key, Optional<QuotaSubject.Part> part) {

@@ -1,13 +1,11 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonObject;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.server.config.Units;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -19,15 +17,7 @@ import picocli.CommandLine.Option;
             "Limit how much a user or a client uses, on each broker.",
             "Limits that are not named stay as they are."
         })
-final class QuotaSetCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class QuotaSetCommand extends ClientCommand {
     @Mixin
     private final QuotaSubjectOptions subject = new QuotaSubjectOptions();
 
@@ -43,10 +33,6 @@ final class QuotaSetCommand implements Callable<Integer> {
     @Option(names = "--partitions", paramLabel = "N", description = "Partitions created a minute.")
     private Optional<Double> partitions = Optional.empty();
 
-    QuotaSetCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         var whose = subject.subject();
@@ -57,14 +43,9 @@ final class QuotaSetCommand implements Callable<Integer> {
         try (var client = bootstrap.client()) {
             client.admin().access().alterQuota(whose, limits, Set.of());
         }
-        output.print(
-                streams.out(),
+        print(
                 () -> "limited " + QuotaSubjectOptions.text(whose) + " to " + QuotaListCommand.text(limits),
-                () -> {
-                    var json = new JsonObject();
-                    json.add("set", QuotaListCommand.json(limits));
-                    return json;
-                });
+                () -> Json.object("set", QuotaListCommand.json(limits)));
         return ExitCode.OK;
     }
 

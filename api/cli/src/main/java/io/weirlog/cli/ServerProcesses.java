@@ -22,17 +22,19 @@ import java.util.stream.Collectors;
 /// A cluster of three nodes on this machine, as `weirlog dev --nodes 3` has it, but each a process of its own: so that
 /// one can be killed.
 final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
+    /// Given by name, because `Main` depends on this package.
+    private static final String MAIN_CLASS = "io.weirlog.cli.Main";
+
     private static final int NODES = 3;
     private static final long START_SECONDS = 60;
     private static final long STOP_SECONDS = 40;
 
     private final DevCluster cluster;
     private final Map<Integer, Process> running = new HashMap<>();
-    private final Thread hook = Thread.ofPlatform().name("weirlog-stop-nodes").unstarted(this::killAll);
+    private final ShutdownHook hook = new ShutdownHook("weirlog-stop-nodes", this::killAll);
 
     private ServerProcesses(DevCluster cluster) {
         this.cluster = cluster;
-        Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /// Returns when all serve.
@@ -78,7 +80,7 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
         // As this process, with its cache for fast starts, but with room for a node.
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of("-cp", classPath(), Main.class.getName(), "server"));
+        command.addAll(List.of("-cp", classPath(), MAIN_CLASS, "server"));
         settings.forEach(setting -> command.addAll(List.of("-c", setting)));
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -178,10 +180,6 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
     public void close() {
         killAll();
         running.values().forEach(process -> process.onExit().join());
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException alreadyExiting) {
-            // The hook finds nothing left.
-        }
+        hook.close();
     }
 }

@@ -20,6 +20,11 @@ record Streams(InputStream in, Results out, PrintStream err, boolean terminal, b
 
     private static final String SHOWN_PROPERTY = "weirlog.terminal.output";
 
+    /// Prints an error or a warning on one line.
+    void report(String text) {
+        err.println("weirlog: " + ErrorLines.oneLine(text));
+    }
+
     static Streams ofProcess() {
         return of(
                 new FileInputStream(FileDescriptor.in),

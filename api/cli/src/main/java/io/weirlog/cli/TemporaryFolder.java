@@ -13,12 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// A folder that is gone when it is closed, and also when the process is ended by a signal.
 final class TemporaryFolder implements AutoCloseable {
     private final Path path;
-    private final Thread hook;
+    private final ShutdownHook hook;
 
     TemporaryFolder() throws IOException {
         path = Files.createTempDirectory("weirlog-");
-        hook = Thread.ofPlatform().name("weirlog-clean-up").unstarted(this::deleteAtExit);
-        Runtime.getRuntime().addShutdownHook(hook);
+        hook = new ShutdownHook("weirlog-clean-up", this::deleteAtExit);
     }
 
     Path path() {
@@ -28,11 +27,7 @@ final class TemporaryFolder implements AutoCloseable {
     @Override
     public void close() throws IOException {
         delete();
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException alreadyExiting) {
-            // The hook finds nothing left.
-        }
+        hook.close();
     }
 
     private void deleteAtExit() {

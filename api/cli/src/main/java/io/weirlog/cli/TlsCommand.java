@@ -2,5 +2,8 @@ package io.weirlog.cli;
 
 import picocli.CommandLine.Command;
 
-@Command(name = "tls", description = "Certificates for development and tests.")
+@Command(
+        name = "tls",
+        description = "Certificates for development and tests.",
+        subcommands = {TlsInitCommand.class})
 final class TlsCommand {}

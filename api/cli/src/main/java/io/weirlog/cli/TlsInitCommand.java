@@ -15,15 +15,11 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "init",
@@ -32,18 +28,13 @@ import picocli.CommandLine.Spec;
             "An authority that is in the folder already signs the new ones. Its key lies there unencrypted: keep the"
                     + " folder to yourself, and use another authority for anything that matters."
         })
-final class TlsInitCommand implements Callable<Integer> {
+final class TlsInitCommand extends BaseCommand {
     /// A host name, an IPv4 or an IPv6 address, or a client's name; also the name of a file.
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9:*][A-Za-z0-9:._-]{0,252}");
 
     private static final List<String> OWN_MACHINE = List.of("localhost", "127.0.0.1", "::1");
     private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
     private static final int DAYS_MAX = 3650;
-
-    private final Streams streams;
-
-    @Spec
-    private CommandSpec command = CommandSpec.create(); // Replaced by picocli.
 
     @Parameters(arity = "0..1", paramLabel = "FOLDER", defaultValue = "tls", description = "Where to; default tls.")
     private Path folder = Path.of("tls");
@@ -68,14 +59,10 @@ final class TlsInitCommand implements Callable<Integer> {
     @Option(names = "--renew", description = "Replace certificates that are there.")
     private boolean renew;
 
-    TlsInitCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, CommandFailed {
         if (days < 1 || days > DAYS_MAX) {
-            throw new ParameterException(command.commandLine(), "--days is from 1 to " + DAYS_MAX);
+            throw usageError("--days is from 1 to " + DAYS_MAX);
         }
         if (clients.isEmpty() && (renew || !Files.exists(certificate(USUAL_CLIENT)))) {
             clients = List.of(USUAL_CLIENT);
@@ -104,7 +91,7 @@ final class TlsInitCommand implements Callable<Integer> {
         var names = Arrays.stream(text.split(",", -1)).map(String::strip).toList();
         for (var name : names) {
             if (!NAME.matcher(name).matches() || name.equals("ca")) {
-                throw new ParameterException(command.commandLine(), "'" + name + "' is no name of a host or client");
+                throw usageError("'" + name + "' is no name of a host or client");
             }
         }
         return names;
@@ -161,11 +148,11 @@ final class TlsInitCommand implements Callable<Integer> {
         }
         Files.writeString(temporary, text, StandardCharsets.US_ASCII);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        streams.out().println("wrote " + file);
+        streams().out().println("wrote " + file);
     }
 
     private void explain(String node) {
-        var out = streams.out();
+        var out = streams().out();
         out.println();
         out.println("In a node's weirlog.yaml:");
         out.println("  tls.mode: on");

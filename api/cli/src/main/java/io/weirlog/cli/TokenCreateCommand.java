@@ -2,10 +2,8 @@ package io.weirlog.cli;
 
 import io.weirlog.client.NewToken;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -15,15 +13,7 @@ import picocli.CommandLine.Parameters;
             "Create a token by which a program is a user, and print it.",
             "It is shown once: the cluster keeps its hash only."
         })
-final class TokenCreateCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class TokenCreateCommand extends ClientCommand {
     @Parameters(paramLabel = "USER", description = "Who the program is; needs no password.")
     private String user = "";
 
@@ -37,10 +27,6 @@ final class TokenCreateCommand implements Callable<Integer> {
     @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "What it is for.")
     private String description = "";
 
-    TokenCreateCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() {
         NewToken token;
@@ -49,11 +35,12 @@ final class TokenCreateCommand implements Callable<Integer> {
         }
         if (!output.json()) {
             // Beside the token, which scripts take from the output as it is.
-            streams.err()
+            streams()
+                    .err()
                     .println("token " + token.listing().id() + " of " + ErrorLines.oneLine(user) + " until "
                             + token.listing().expiresAt() + ":");
         }
-        output.print(streams.out(), token::text, () -> {
+        print(token::text, () -> {
             var json = TokenListCommand.json(token.listing());
             json.addProperty("token", token.text());
             return json;

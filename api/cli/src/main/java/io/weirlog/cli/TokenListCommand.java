@@ -1,34 +1,19 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.TokenListing;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 
 @Command(name = "list", description = "List all tokens, expired ones included.")
-final class TokenListCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    TokenListCommand(Streams streams) {
-        this.streams = streams;
-    }
-
+final class TokenListCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
             var tokens = client.admin().access().listTokens();
-            output.print(streams.out(), () -> text(tokens, Instant.now()), () -> json(tokens));
+            print(() -> text(tokens, Instant.now()), () -> Json.array(tokens, TokenListCommand::json));
         }
         return ExitCode.OK;
     }
@@ -40,12 +25,6 @@ final class TokenListCommand implements Callable<Integer> {
             table.row(token.id(), token.user(), token.expiresAt() + expired, token.description());
         }
         return table.toString();
-    }
-
-    private static JsonArray json(List<TokenListing> tokens) {
-        var array = new JsonArray();
-        tokens.forEach(token -> array.add(json(token)));
-        return array;
     }
 
     static JsonObject json(TokenListing token) {

@@ -6,23 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "alter", description = "Change a topic's configs, or give it more partitions.")
-final class TopicAlterCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class TopicAlterCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
 
@@ -44,10 +34,6 @@ final class TopicAlterCommand implements Callable<Integer> {
             description = "How many partitions it is to have: more than now.")
     private Optional<Integer> partitions = Optional.empty();
 
-    TopicAlterCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         boolean configure = !configs.isEmpty() || !deleted.isEmpty();
@@ -63,8 +49,7 @@ final class TopicAlterCommand implements Callable<Integer> {
                 altered = Optional.of(client.admin().createPartitions(name, partitions.get()));
             }
             var topic = altered.orElseThrow();
-            output.print(
-                    streams.out(),
+            print(
                     () -> "altered topic " + topic.name() + ", with "
                             + Quantities.count(topic.partitions().size(), "partition"),
                     () -> TopicJson.of(topic));

@@ -2,9 +2,20 @@ package io.weirlog.cli;
 
 import picocli.CommandLine.Command;
 
-/// `weirlog topic`: only the place where its commands hang.
 @Command(
         name = "topic",
         description = "Create, list, describe, alter, move, empty and delete topics, and elect leaders.",
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            TopicCreateCommand.class,
+            TopicListCommand.class,
+            TopicDescribeCommand.class,
+            TopicAlterCommand.class,
+            TopicElectLeadersCommand.class,
+            TopicReassignCommand.class,
+            TopicScrubCommand.class,
+            TopicDeleteRecordsCommand.class,
+            TopicSkipLostCommand.class,
+            TopicDeleteCommand.class
+        })
 final class TopicCommand {}

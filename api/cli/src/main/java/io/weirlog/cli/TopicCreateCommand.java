@@ -5,23 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "create", description = "Create a topic.")
-final class TopicCreateCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class TopicCreateCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
 
@@ -43,10 +33,6 @@ final class TopicCreateCommand implements Callable<Integer> {
             description = "A config such as retention.ms=7d; may be repeated.")
     private Map<String, String> configs = new TreeMap<>();
 
-    TopicCreateCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
@@ -56,8 +42,7 @@ final class TopicCreateCommand implements Callable<Integer> {
                             optionalInt(partitions),
                             optionalInt(replicationFactor),
                             Converters.plainConfigs(configs)));
-            output.print(
-                    streams.out(),
+            print(
                     () -> "created topic " + topic.name() + " with "
                             + Quantities.count(topic.partitions().size(), "partition"),
                     () -> TopicJson.of(topic));

@@ -1,7 +1,6 @@
 package io.weirlog.cli;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.weirlog.client.Admin;
 import io.weirlog.client.DeletionOutcome;
 import io.weirlog.client.PartitionOffset;
@@ -12,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "delete-records",
@@ -26,14 +26,9 @@ import picocli.CommandLine.Parameters;
             "Delete a topic's oldest records: shows what goes, and asks.",
             "Ends with 1 if that was not possible for some partition."
         })
-final class TopicDeleteRecordsCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class TopicDeleteRecordsCommand extends ClientCommand {
     @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
+    private final Confirmation confirmation = new Confirmation();
 
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
@@ -46,6 +41,7 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
 
     @Option(
             names = "--before",
+            converter = BeforeConverter.class,
             required = true,
             paramLabel = "OFFSET|high-watermark",
             description = {
@@ -54,31 +50,31 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
             })
     private DeleteBefore before = new DeleteBefore(OptionalLong.empty());
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask.")
-    private boolean yes;
-
     /// @param offset empty: the high watermark
     record DeleteBefore(OptionalLong offset) {}
 
+    static final class BeforeConverter implements ITypeConverter<DeleteBefore> {
+        @Override
+        public DeleteBefore convert(String text) {
+            var offset = Converters.offset(text);
+            if (offset.isEmpty() && !text.equals("high-watermark")) {
+                throw new TypeConversionException("'" + text + "' is neither high-watermark nor an offset");
+            }
+            return new DeleteBefore(offset);
+        }
+    }
+
     /// What is to go: the offsets in [from, before).
     private record Plan(PartitionRef partition, long from, long before) {}
-
-    TopicDeleteRecordsCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var plans = plan(client.admin());
             if (!output.json()) {
-                streams.out().println(table(plans));
+                streams().out().println(table(plans));
             }
-            if (!yes && !Confirmation.ask(streams, "Delete them?")) {
-                throw new CommandFailed("nothing was deleted: say yes, or give --yes");
-            }
+            confirmation.require(streams(), "Delete them?", "deleted");
             var offsets = new LinkedHashMap<PartitionRef, Long>();
             plans.forEach(plan -> offsets.put(plan.partition(), plan.before()));
             return tell(client.admin().deleteRecords(offsets));
@@ -124,24 +120,20 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
             switch (outcome.getValue()) {
                 case DeletionOutcome.Begins(var logStart) -> {
                     if (!output.json()) {
-                        streams.out().println(partition + " begins at " + logStart);
+                        streams().out().println(partition + " begins at " + logStart);
                     }
-                    var begins = new JsonObject();
-                    begins.addProperty("topic", partition.topic());
-                    begins.addProperty("partition", partition.partition());
+                    var begins = Json.partition(partition);
                     begins.addProperty("log_start_offset", logStart);
                     json.add(begins);
                 }
                 case DeletionOutcome.Refused(var why) -> {
                     code = ExitCode.SOFTWARE;
-                    streams.err()
-                            .println("weirlog: " + partition + ": "
-                                    + ErrorLines.oneLine(String.valueOf(why.getMessage())));
+                    streams().report(partition + ": " + why.getMessage());
                 }
             }
         }
         if (output.json()) {
-            output.print(streams.out(), () -> "", () -> json);
+            print(() -> "", () -> json);
         }
         return code;
     }

@@ -4,36 +4,21 @@ import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.common.BrokerId;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "describe", description = "Show a topic's partitions and configs.")
-final class TopicDescribeCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class TopicDescribeCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
-
-    TopicDescribeCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
             var topic = client.admin().describeTopic(name);
-            output.print(streams.out(), () -> text(topic), () -> TopicJson.of(topic));
+            print(() -> text(topic), () -> TopicJson.of(topic));
         }
         return ExitCode.OK;
     }
@@ -50,9 +35,9 @@ final class TopicDescribeCommand implements Callable<Integer> {
                         partition.leaderEpoch(),
                         replicas(partition),
                         brokers(partition.inSyncReplicas()),
-                        number(partition.logStartOffset()),
-                        number(partition.highWatermark()),
-                        number(partition.sizeBytes())));
+                        Quantities.orDash(partition.logStartOffset()),
+                        Quantities.orDash(partition.highWatermark()),
+                        Quantities.orDash(partition.sizeBytes())));
         var configs = new TextTable("CONFIG", "VALUE", "SET");
         topic.configs()
                 .forEach(config ->
@@ -77,9 +62,5 @@ final class TopicDescribeCommand implements Callable<Integer> {
 
     private static String brokers(List<BrokerId> brokers) {
         return brokers.stream().map(BrokerId::toString).collect(Collectors.joining(","));
-    }
-
-    private static String number(OptionalLong value) {
-        return value.isPresent() ? Long.toString(value.getAsLong()) : "-";
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonObject;
 import io.weirlog.client.Admin;
 import io.weirlog.client.ElectedPartition;
 import io.weirlog.client.ElectedPartition.Outcome;
@@ -11,11 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,15 +22,7 @@ import picocli.CommandLine.Parameters;
             "Give leaderships back to the preferred leaders, the first replica of each partition.",
             "Ends with 1 if that was not possible for some partition."
         })
-final class TopicElectLeadersCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class TopicElectLeadersCommand extends ClientCommand {
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "The topics; all if none is named.")
     private List<String> names = new ArrayList<>();
 
@@ -47,10 +36,6 @@ final class TopicElectLeadersCommand implements Callable<Integer> {
                 "Acknowledged records may be lost, see 'cluster health'; the topics must be named."
             })
     private boolean unclean;
-
-    TopicElectLeadersCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() throws CommandFailed {
@@ -85,10 +70,8 @@ final class TopicElectLeadersCommand implements Callable<Integer> {
 
     private void print(ElectedPartition result) {
         var outcome = result.outcome().name().toLowerCase(Locale.ROOT);
-        output.print(streams.out(), () -> result.partition() + " " + outcome.replace('_', ' '), () -> {
-            var json = new JsonObject();
-            json.addProperty("topic", result.partition().topic());
-            json.addProperty("partition", result.partition().partition());
+        print(() -> result.partition() + " " + outcome.replace('_', ' '), () -> {
+            var json = Json.partition(result.partition());
             json.addProperty("outcome", outcome);
             return json;
         });

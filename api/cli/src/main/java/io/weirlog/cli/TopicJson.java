@@ -1,12 +1,9 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.client.TopicListing;
-import io.weirlog.common.BrokerId;
-import java.util.List;
 import java.util.OptionalLong;
 
 /// Topics as JSON, in the words of the contract; what is unknown is left out.
@@ -26,18 +23,14 @@ final class TopicJson {
         var json = new JsonObject();
         json.addProperty("name", topic.name());
         json.addProperty("topic_id", topic.id().toString());
-        var partitions = new JsonArray();
-        topic.partitions().forEach(partition -> partitions.add(of(partition)));
-        json.add("partitions", partitions);
-        var configs = new JsonArray();
-        topic.configs().forEach(config -> {
+        json.add("partitions", Json.array(topic.partitions(), TopicJson::of));
+        json.add("configs", Json.array(topic.configs(), config -> {
             var entry = new JsonObject();
             entry.addProperty("key", config.key());
             entry.addProperty("value", config.value());
             entry.addProperty("overridden", config.overridden());
-            configs.add(entry);
-        });
-        json.add("configs", configs);
+            return entry;
+        }));
         return json;
     }
 
@@ -51,12 +44,12 @@ final class TopicJson {
             leaderJson.addProperty("address", leader.address());
             json.add("leader", leaderJson);
         });
-        json.add("replicas", brokers(partition.replicas()));
-        json.add("in_sync_replicas", brokers(partition.inSyncReplicas()));
+        json.add("replicas", Json.ids(partition.replicas()));
+        json.add("in_sync_replicas", Json.ids(partition.inSyncReplicas()));
         if (!partition.addingReplicas().isEmpty()
                 || !partition.removingReplicas().isEmpty()) {
-            json.add("adding_replicas", brokers(partition.addingReplicas()));
-            json.add("removing_replicas", brokers(partition.removingReplicas()));
+            json.add("adding_replicas", Json.ids(partition.addingReplicas()));
+            json.add("removing_replicas", Json.ids(partition.removingReplicas()));
         }
         json.addProperty("leader_epoch", partition.leaderEpoch());
         json.addProperty("partition_epoch", partition.partitionEpoch());
@@ -69,11 +62,5 @@ final class TopicJson {
 
     private static void add(JsonObject json, String name, OptionalLong value) {
         value.ifPresent(number -> json.addProperty(name, number));
-    }
-
-    private static JsonArray brokers(List<BrokerId> brokers) {
-        var array = new JsonArray();
-        brokers.forEach(broker -> array.add(broker.value()));
-        return array;
     }
 }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,15 +20,7 @@ import picocli.CommandLine.Parameters;
             "Move a topic's partitions to other brokers: shows the plan, asks, and tells how far it is.",
             "The cluster moves them whether this command goes on or not; it can be attached again."
         })
-final class TopicReassignCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class TopicReassignCommand extends ClientCommand {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
@@ -67,15 +58,11 @@ final class TopicReassignCommand implements Callable<Integer> {
         private boolean cancel;
     }
 
-    TopicReassignCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var topic = client.admin().describeTopic(name);
-            var moves = new PartitionMoves(streams, output, client, options);
+            var moves = new PartitionMoves(streams(), output, client, options);
             if (wanted.status) {
                 return moves.status(partition -> partition.topic().equals(name));
             }

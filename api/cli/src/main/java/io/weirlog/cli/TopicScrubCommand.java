@@ -2,17 +2,16 @@ package io.weirlog.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.weirlog.client.ScrubProgress;
 import io.weirlog.client.TopicScrub;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,17 +21,9 @@ import picocli.CommandLine.Parameters;
             "Make the brokers read and validate all replicas of a topic now.",
             "Ends with 1 if batches are damaged, or a replica could not be read."
         })
-final class TopicScrubCommand implements Callable<Integer> {
+final class TopicScrubCommand extends ClientCommand {
     private static final long PAUSE_MILLIS_MIN = 20;
     private static final long PAUSE_MILLIS_MAX = 5_000;
-
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
@@ -43,15 +34,11 @@ final class TopicScrubCommand implements Callable<Integer> {
             description = "Only this partition; may be repeated. Default: all partitions.")
     private TreeSet<Integer> partitions = new TreeSet<>();
 
-    TopicScrubCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var result = awaitEnd(client.admin().scrub(name, partitions));
-            output.print(streams.out(), () -> text(result), () -> json(result));
+            print(() -> text(result), () -> json(result));
             return isSound(result) ? ExitCode.OK : ExitCode.SOFTWARE;
         }
     }
@@ -64,7 +51,7 @@ final class TopicScrubCommand implements Callable<Integer> {
                 var left = progress.brokers().stream()
                         .mapToInt(ScrubProgress.AtBroker::replicasLeft)
                         .sum();
-                streams.err().println(read(progress) + "; " + Quantities.count(left, "replica") + " left");
+                streams().err().println(read(progress) + "; " + Quantities.count(left, "replica") + " left");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
             pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
@@ -117,13 +104,9 @@ final class TopicScrubCommand implements Callable<Integer> {
     }
 
     private static JsonObject json(ScrubProgress result) {
-        var brokers = new JsonArray();
-        result.brokers().forEach(one -> brokers.add(json(one)));
-        var silent = new JsonArray();
-        result.silentBrokers().forEach(broker -> silent.add(broker.value()));
         var json = new JsonObject();
-        json.add("brokers", brokers);
-        json.add("silent_brokers", silent);
+        json.add("brokers", Json.array(result.brokers(), TopicScrubCommand::json));
+        json.add("silent_brokers", Json.ids(result.silentBrokers()));
         return json;
     }
 
@@ -138,14 +121,12 @@ final class TopicScrubCommand implements Callable<Integer> {
             segment.addProperty("message", damage.message());
             damaged.add(segment);
         }
-        var unread = new JsonArray();
-        one.unread().forEach(partition -> unread.add(partition.partition()));
         var json = new JsonObject();
         json.addProperty("broker_id", one.broker().value());
         json.addProperty("read_bytes", one.readBytes());
         json.addProperty("damage_total", one.damageTotal());
         json.add("damage", damaged);
-        json.add("unread_partitions", unread);
+        json.add("unread_partitions", Json.array(one.unread(), ref -> new JsonPrimitive(ref.partition())));
         return json;
     }
 }

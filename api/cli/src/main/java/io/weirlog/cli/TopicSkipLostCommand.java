@@ -2,7 +2,6 @@ package io.weirlog.cli;
 
 import io.weirlog.client.PartitionRef;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -15,8 +14,9 @@ import picocli.CommandLine.Parameters;
             "Give up damaged records of which no replica has a good copy; asks first.",
             "`weirlog explain` names their offsets. Ends with 1 if there are none."
         })
-final class TopicSkipLostCommand implements Callable<Integer> {
-    private final Streams streams;
+final class TopicSkipLostCommand extends BaseCommand {
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Mixin
     private final BootstrapOption bootstrap = new BootstrapOption();
@@ -37,29 +37,19 @@ final class TopicSkipLostCommand implements Callable<Integer> {
             description = "The last one. Sound records between the two stay.")
     private long last;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask.")
-    private boolean yes;
-
-    TopicSkipLostCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             TopicCheck.require(client, name, Optional.of(partition));
             var wanted = new PartitionRef(name, partition);
             var where = wanted + " from offset " + first + " to " + last;
-            if (!yes && !Confirmation.ask(streams, "Give up the lost records of " + where + " for good?")) {
-                throw new CommandFailed("nothing was skipped: say yes, or give --yes");
-            }
+            confirmation.require(streams(), "Give up the lost records of " + where + " for good?", "skipped");
             var skipped = client.admin().skipLostRecords(wanted, first, last);
             if (skipped.isEmpty()) {
                 throw new CommandFailed("no replica has lost records within " + where);
             }
-            skipped.forEach(range -> streams.out()
+            skipped.forEach(range -> streams()
+                    .out()
                     .println("broker " + range.broker() + " skips the offsets " + range.firstOffset() + " to "
                             + range.lastOffset() + " of " + wanted));
             return ExitCode.OK;

@@ -1,9 +1,7 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonObject;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -19,22 +17,12 @@ import picocli.CommandLine.Parameters;
             "Its records stay invisible to readers of committed records.",
             "With --producer-id, abort a transaction that an unclean election has left open in one partition."
         })
-final class TransactionAbortCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class TransactionAbortCommand extends ClientCommand {
     @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
+    private final Confirmation confirmation = new Confirmation();
 
     @ArgGroup(multiplicity = "1")
     private Target target = new Target();
-
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask.")
-    private boolean yes;
 
     static final class Target {
         @Parameters(paramLabel = "ID", description = "The transactional id.")
@@ -59,10 +47,6 @@ final class TransactionAbortCommand implements Callable<Integer> {
         private long producerId;
     }
 
-    TransactionAbortCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
@@ -77,13 +61,9 @@ final class TransactionAbortCommand implements Callable<Integer> {
     }
 
     private void abort(WeirlogClient client, String id) throws CommandFailed {
-        confirm("Abort the open transaction of " + id + "?");
+        confirmation.require(streams(), "Abort the open transaction of " + id + "?", "aborted");
         client.transactions().abort(id);
-        output.print(streams.out(), () -> "aborted the transaction of " + id, () -> {
-            var json = new JsonObject();
-            json.addProperty("aborted", id);
-            return json;
-        });
+        print(() -> "aborted the transaction of " + id, () -> Json.object("aborted", id));
     }
 
     private void abort(WeirlogClient client, LeftOpen leftOpen) throws CommandFailed {
@@ -92,20 +72,12 @@ final class TransactionAbortCommand implements Callable<Integer> {
         }
         var partition = new PartitionRef(leftOpen.topic, leftOpen.partition);
         var what = "the transaction of producer " + leftOpen.producerId + " in " + partition;
-        confirm("Abort " + what + ", even if it was committed in other partitions?");
+        confirmation.require(streams(), "Abort " + what + ", even if it was committed in other partitions?", "aborted");
         client.transactions().abort(partition, leftOpen.producerId);
-        output.print(streams.out(), () -> "aborted " + what, () -> {
-            var json = new JsonObject();
-            json.addProperty("topic", partition.topic());
-            json.addProperty("partition", partition.partition());
+        print(() -> "aborted " + what, () -> {
+            var json = Json.partition(partition);
             json.addProperty("producer_id", leftOpen.producerId);
             return json;
         });
-    }
-
-    private void confirm(String question) throws CommandFailed {
-        if (!yes && !Confirmation.ask(streams, question)) {
-            throw new CommandFailed("nothing was aborted: say yes, or give --yes");
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.TransactionListing;
 import io.weirlog.client.WeirlogClient;
@@ -8,7 +7,6 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -21,14 +19,9 @@ import picocli.CommandLine.Parameters;
             "Delete a transactional id that no producer needs any more: asks first.",
             "A producer that still uses it must start again. An id with a transaction in progress stays."
         })
-final class TransactionDeleteCommand implements Callable<Integer> {
-    private final Streams streams;
-
+final class TransactionDeleteCommand extends ClientCommand {
     @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
+    private final Confirmation confirmation = new Confirmation();
 
     @Parameters(paramLabel = "ID", description = "The transactional id.")
     private String id = "";
@@ -36,24 +29,15 @@ final class TransactionDeleteCommand implements Callable<Integer> {
     @Option(names = "--prefix", description = "Delete all ids that begin with ID.")
     private boolean prefix;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask.")
-    private boolean yes;
-
-    TransactionDeleteCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             if (prefix) {
                 return deleteAll(client);
             }
-            confirm("Delete the transactional id " + id + "?");
+            confirmation.require(streams(), "Delete the transactional id " + id + "?", "deleted");
             client.transactions().delete(id);
-            output.print(streams.out(), () -> "deleted the transactional id " + id, () -> json(List.of(id)));
+            print(() -> "deleted the transactional id " + id, () -> json(List.of(id)));
             return ExitCode.OK;
         }
     }
@@ -68,7 +52,7 @@ final class TransactionDeleteCommand implements Callable<Integer> {
                 .filter(one -> one.startsWith(id))
                 .toList();
         if (!ids.isEmpty()) {
-            confirm("Delete " + count(ids) + " with the prefix " + id + "?");
+            confirmation.require(streams(), "Delete " + count(ids) + " with the prefix " + id + "?", "deleted");
         }
         List<String> deleted = new ArrayList<>();
         List<WeirlogException> problems = new ArrayList<>(list.missing());
@@ -86,8 +70,8 @@ final class TransactionDeleteCommand implements Callable<Integer> {
                 }
             }
         }
-        output.print(streams.out(), () -> "deleted " + count(deleted), () -> json(deleted));
-        problems.forEach(why -> streams.err().println("weirlog: " + ErrorLines.oneLine(why.getMessage())));
+        print(() -> "deleted " + count(deleted), () -> json(deleted));
+        problems.forEach(why -> streams().report(why.getMessage()));
         return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -96,16 +80,6 @@ final class TransactionDeleteCommand implements Callable<Integer> {
     }
 
     private static JsonObject json(List<String> deleted) {
-        var ids = new JsonArray();
-        deleted.forEach(ids::add);
-        var json = new JsonObject();
-        json.add("deleted", ids);
-        return json;
-    }
-
-    private void confirm(String question) throws CommandFailed {
-        if (!yes && !Confirmation.ask(streams, question)) {
-            throw new CommandFailed("nothing was deleted: say yes, or give --yes");
-        }
+        return Json.object("deleted", Json.strings(deleted));
     }
 }

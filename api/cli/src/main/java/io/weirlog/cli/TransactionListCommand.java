@@ -1,12 +1,9 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import io.weirlog.client.TransactionListing;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -15,23 +12,11 @@ import picocli.CommandLine.Option;
             "List transactional ids and what they are at.",
             "Ends with 1 if some coordinators could not be asked: what they know is missing."
         })
-final class TransactionListCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class TransactionListCommand extends ClientCommand {
     @Option(
             names = "--unfinished",
             description = "Only those that are open, or of which not all partitions have been told the end.")
     private boolean unfinished;
-
-    TransactionListCommand(Streams streams) {
-        this.streams = streams;
-    }
 
     @Override
     public Integer call() {
@@ -39,11 +24,8 @@ final class TransactionListCommand implements Callable<Integer> {
             var list = unfinished
                     ? client.transactions().listUnfinished()
                     : client.transactions().list();
-            output.print(streams.out(), () -> table(list.transactions()), () -> json(list.transactions()));
-            list.missing()
-                    .forEach(why -> streams.err()
-                            .println("weirlog: transactions may be missing: "
-                                    + ErrorLines.oneLine(String.valueOf(why.getMessage()))));
+            print(() -> table(list.transactions()), () -> Json.array(list.transactions(), Transactions::json));
+            list.missing().forEach(why -> streams().report("transactions may be missing: " + why.getMessage()));
             return list.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
     }
@@ -58,11 +40,5 @@ final class TransactionListCommand implements Callable<Integer> {
                 one.producerEpoch(),
                 one.coordinator().broker()));
         return table.toString();
-    }
-
-    private static JsonArray json(List<TransactionListing> transactions) {
-        var array = new JsonArray();
-        transactions.forEach(one -> array.add(Transactions.json(one)));
-        return array;
     }
 }

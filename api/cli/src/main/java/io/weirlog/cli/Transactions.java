@@ -1,6 +1,5 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.TransactionDescription;
 import io.weirlog.client.TransactionListing;
@@ -8,7 +7,6 @@ import io.weirlog.client.TransactionState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.OptionalLong;
 
 /// Transactions as people and programs read them.
 final class Transactions {
@@ -68,19 +66,12 @@ final class Transactions {
     static JsonObject json(TransactionDescription transaction) {
         var json = json(transaction.summary());
         json.addProperty("timeout_ms", transaction.timeout().toMillis());
-        Groups.addNumber(
-                json,
+        json.addProperty(
                 "aborted_within_ms",
-                transaction
-                        .abortedWithin()
-                        .map(Duration::toMillis)
-                        .map(OptionalLong::of)
-                        .orElseGet(OptionalLong::empty));
+                transaction.abortedWithin().map(Duration::toMillis).orElse(null));
         json.addProperty("last_ended_by", ender(transaction, ""));
         json.addProperty("used_time", transaction.used().toString());
-        var partitions = new JsonArray();
-        transaction.partitions().forEach(partition -> partitions.add(Groups.json(partition)));
-        json.add("partitions", partitions);
+        json.add("partitions", Json.array(transaction.partitions(), Json::partition));
         return json;
     }
 }

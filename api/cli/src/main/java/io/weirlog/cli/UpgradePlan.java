@@ -1,6 +1,5 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.client.Admin;
 import io.weirlog.client.FeatureLevel;
@@ -78,24 +77,18 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
     }
 
     void addTo(JsonObject json) {
-        var array = new JsonArray();
-        for (var node : nodes) {
+        json.add("nodes", Json.array(nodes, node -> {
             var entry = new JsonObject();
             entry.addProperty("node_id", node.node().value());
             entry.addProperty("version", node.version().orElse(null));
             entry.addProperty("feature_level_max", node.featureLevelMax());
-            array.add(entry);
-        }
-        json.add("nodes", array);
-        var levels = new JsonArray();
-        for (var level : newer) {
+            return entry;
+        }));
+        json.add("newer_levels", Json.array(newer, level -> {
             var entry = new JsonObject();
             entry.addProperty("feature_level", level.level());
-            var changes = new JsonArray();
-            level.changes().forEach(changes::add);
-            entry.add("changes", changes);
-            levels.add(entry);
-        }
-        json.add("newer_levels", levels);
+            entry.add("changes", Json.strings(level.changes()));
+            return entry;
+        }));
     }
 }

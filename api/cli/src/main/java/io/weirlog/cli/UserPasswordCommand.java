@@ -1,9 +1,7 @@
 package io.weirlog.cli;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -14,38 +12,22 @@ import picocli.CommandLine.Parameters;
         description =
                 "Give a user another password. The cluster gets a hash of the password (SCRAM), never the password"
                         + " itself.")
-final class UserPasswordCommand implements Callable<Integer> {
-    private final Streams streams;
-
-    @Mixin
-    private final BootstrapOption bootstrap = new BootstrapOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+final class UserPasswordCommand extends ClientCommand {
     @Mixin
     private final PasswordOption password = new PasswordOption();
 
     @Parameters(paramLabel = "NAME", description = "The user's name.")
     private String name = "";
 
-    UserPasswordCommand(Streams streams) {
-        this.streams = streams;
-    }
-
     @Override
     public Integer call() throws IOException, CommandFailed {
-        var secret = password.read(streams, name);
+        var secret = password.read(streams(), name);
         try (var client = bootstrap.client()) {
             client.admin().access().changePassword(name, secret);
         } finally {
             Arrays.fill(secret, '\0');
         }
-        output.print(streams.out(), () -> "user " + ErrorLines.oneLine(name) + " has another password", () -> {
-            var json = new JsonObject();
-            json.addProperty("changed", name);
-            return json;
-        });
+        print(() -> "user " + ErrorLines.oneLine(name) + " has another password", () -> Json.object("changed", name));
         return ExitCode.OK;
     }
 }

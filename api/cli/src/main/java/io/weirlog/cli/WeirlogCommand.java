@@ -6,7 +6,7 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/// `weirlog` by itself: only the place where the commands hang, and the options that all of them have.
+/// The root command. It holds the process's streams and the options that all commands have.
 @Command(
         name = "weirlog",
         description = "A replicated, partitioned, persistent log.",
@@ -17,8 +17,18 @@ import picocli.CommandLine.ScopeType;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:failed", "2:called wrongly"})
 final class WeirlogCommand {
+    private final Streams streams;
+
     @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show where in the program an error arose.")
     private boolean verbose;
+
+    WeirlogCommand(Streams streams) {
+        this.streams = streams;
+    }
+
+    Streams streams() {
+        return streams;
+    }
 
     boolean verbose() {
         return verbose;

@@ -6,68 +6,42 @@ import io.weirlog.client.Explanation;
 import io.weirlog.client.PartitionRef;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// The commands that say why something does not work as it should: each asks about another thing.
-final class ExplainCommands {
-    private ExplainCommands() {}
-
-    @Command(
-            name = "explain",
-            description = "Say why something does not work as it should, since when, and what to do.",
-            synopsisSubcommandLabel = "COMMAND")
-    private static final class ExplainCommand {}
-
-    static CommandLine all(Streams streams) {
-        return new CommandLine(new ExplainCommand())
-                .addSubcommand(new ClusterQuestion(streams))
-                .addSubcommand(new TopicQuestion(streams))
-                .addSubcommand(new PartitionQuestion(streams))
-                .addSubcommand(new AppendQuestion(streams))
-                .addSubcommand(new GroupQuestion(streams))
-                .addSubcommand(new BrokerQuestion(streams))
-                .addSubcommand(new TransactionQuestion(streams))
-                .addSubcommand(new UserQuestion(streams));
-    }
-
+@Command(
+        name = "explain",
+        description = "Say why something does not work as it should, since when, and what to do.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            ExplainCommand.ClusterQuestion.class,
+            ExplainCommand.TopicQuestion.class,
+            ExplainCommand.PartitionQuestion.class,
+            ExplainCommand.AppendQuestion.class,
+            ExplainCommand.GroupQuestion.class,
+            ExplainCommand.BrokerQuestion.class,
+            ExplainCommand.TransactionQuestion.class,
+            ExplainCommand.UserQuestion.class
+        })
+final class ExplainCommand {
     /// Asks one question and prints the answer.
-    private abstract static class Question implements Callable<Integer> {
-        private final Streams streams;
-
-        @Mixin
-        private final BootstrapOption bootstrap = new BootstrapOption();
-
-        @Mixin
-        private final OutputOption output = new OutputOption();
-
-        Question(Streams streams) {
-            this.streams = streams;
-        }
-
+    abstract static class Question extends ClientCommand {
         abstract Explanation ask(Explain explain) throws CommandFailed;
 
         @Override
         public Integer call() throws CommandFailed {
             try (var client = bootstrap.client()) {
                 var answer = ask(client.admin().explain());
-                output.print(
-                        streams.out(), () -> Explanations.text(answer, Instant.now()), () -> Explanations.json(answer));
+                print(() -> Explanations.text(answer, Instant.now()), () -> Explanations.json(answer));
             }
             return ExitCode.OK;
         }
     }
 
     @Command(name = "cluster", description = "Say what is wrong with brokers, disks, controllers and partitions.")
-    private static final class ClusterQuestion extends Question {
-        ClusterQuestion(Streams streams) {
-            super(streams);
-        }
-
+    static final class ClusterQuestion extends Question {
         @Override
         Explanation ask(Explain explain) {
             return explain.cluster();
@@ -75,13 +49,9 @@ final class ExplainCommands {
     }
 
     @Command(name = "topic", description = "Say why partitions of a topic have no leader, or too few replicas.")
-    private static final class TopicQuestion extends Question {
+    static final class TopicQuestion extends Question {
         @Parameters(paramLabel = "NAME", description = "The name of the topic.")
         private String name = "";
-
-        TopicQuestion(Streams streams) {
-            super(streams);
-        }
 
         @Override
         Explanation ask(Explain explain) {
@@ -92,16 +62,12 @@ final class ExplainCommands {
     @Command(
             name = "partition",
             description = "Say why a partition has no leader or too few replicas, or holds readers back.")
-    private static final class PartitionQuestion extends Question {
+    static final class PartitionQuestion extends Question {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "The name of the topic.")
         private String topic = "";
 
         @Parameters(index = "1", paramLabel = "N", description = "The number of the partition.")
         private int partition;
-
-        PartitionQuestion(Streams streams) {
-            super(streams);
-        }
 
         @Override
         Explanation ask(Explain explain) {
@@ -110,7 +76,7 @@ final class ExplainCommands {
     }
 
     @Command(name = "append", description = "Say why appends to a partition are refused or slow.")
-    private static final class AppendQuestion extends Question {
+    static final class AppendQuestion extends Question {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "The name of the topic.")
         private String topic = "";
 
@@ -122,10 +88,6 @@ final class ExplainCommands {
                 description = "The number of the partition; default 0.")
         private int partition;
 
-        AppendQuestion(Streams streams) {
-            super(streams);
-        }
-
         @Override
         Explanation ask(Explain explain) {
             return explain.append(new PartitionRef(topic, partition));
@@ -133,13 +95,9 @@ final class ExplainCommands {
     }
 
     @Command(name = "group", description = "Say why a group does not move, or is behind.")
-    private static final class GroupQuestion extends Question {
+    static final class GroupQuestion extends Question {
         @Parameters(paramLabel = "NAME", description = "The name of the group.")
         private String name = "";
-
-        GroupQuestion(Streams streams) {
-            super(streams);
-        }
 
         @Override
         Explanation ask(Explain explain) {
@@ -148,13 +106,9 @@ final class ExplainCommands {
     }
 
     @Command(name = "broker", description = "Say what is wrong with a broker, and why it should not be stopped.")
-    private static final class BrokerQuestion extends Question {
+    static final class BrokerQuestion extends Question {
         @Parameters(paramLabel = "ID", description = "The broker's node.id.")
         private int id;
-
-        BrokerQuestion(Streams streams) {
-            super(streams);
-        }
 
         @Override
         Explanation ask(Explain explain) {
@@ -163,13 +117,9 @@ final class ExplainCommands {
     }
 
     @Command(name = "transaction", description = "Say what a transaction waits for, or why it was aborted.")
-    private static final class TransactionQuestion extends Question {
+    static final class TransactionQuestion extends Question {
         @Parameters(paramLabel = "ID", description = "The transactional id.")
         private String id = "";
-
-        TransactionQuestion(Streams streams) {
-            super(streams);
-        }
 
         @Override
         Explanation ask(Explain explain) {
@@ -180,13 +130,9 @@ final class ExplainCommands {
     @Command(
             name = "user",
             description = "Say why a user may not do something; without an option, how the user logs in.")
-    private static final class UserQuestion extends Question {
+    static final class UserQuestion extends Question {
         @Mixin
         private final AclOptions options = new AclOptions();
-
-        UserQuestion(Streams streams) {
-            super(streams);
-        }
 
         @Override
         Explanation ask(Explain explain) throws CommandFailed {
