@@ -1,5 +1,7 @@
 package io.weirlog.cli;
 
+import io.weirlog.cli.node.Logging;
+import io.weirlog.cli.support.Streams;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

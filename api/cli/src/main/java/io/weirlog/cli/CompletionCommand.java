@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import io.weirlog.cli.support.BaseCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;

@@ -1,5 +1,10 @@
 package io.weirlog.cli;
 
+import io.weirlog.cli.node.Logging;
+import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.Streams;
+import io.weirlog.cli.support.WeirlogCommand;
 import io.weirlog.client.StartAt;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -18,13 +23,13 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        ResolvedNames.forgetSoon();
+        DnsCache.forgetSoon();
         Logging.install();
         System.exit(run(Streams.ofProcess(), arguments));
     }
 
     /// Returns the exit code.
-    static int run(Streams streams, String... arguments) {
+    public static int run(Streams streams, String... arguments) {
         int code;
         try {
             code = commandLine(streams, Subcommands.neededFor(arguments)).execute(arguments);

@@ -1,5 +1,25 @@
 package io.weirlog.cli;
 
+import io.weirlog.cli.access.AccessCommands;
+import io.weirlog.cli.access.TlsCommand;
+import io.weirlog.cli.bench.BenchCommand;
+import io.weirlog.cli.cluster.BrokerCommand;
+import io.weirlog.cli.cluster.ClusterCommand;
+import io.weirlog.cli.cluster.ControllerCommand;
+import io.weirlog.cli.cluster.ExplainCommand;
+import io.weirlog.cli.conformance.ConformanceCommand;
+import io.weirlog.cli.group.GroupCommand;
+import io.weirlog.cli.inspect.LogCommand;
+import io.weirlog.cli.inspect.MetadataCommand;
+import io.weirlog.cli.migrate.MigrateCommand;
+import io.weirlog.cli.node.DevCommand;
+import io.weirlog.cli.node.ProbeCommand;
+import io.weirlog.cli.node.QuickstartCommand;
+import io.weirlog.cli.node.ServerCommand;
+import io.weirlog.cli.record.ConsumeCommand;
+import io.weirlog.cli.record.ProduceCommand;
+import io.weirlog.cli.topic.TopicCommand;
+import io.weirlog.cli.transaction.TransactionCommand;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -3,6 +3,8 @@ package io.weirlog.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.Quantities;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -54,7 +56,7 @@ class CommandLineTest {
         var missing = folder.resolve("none").toString();
         assertEquals(Console.failure(1, "no such file: " + missing), Console.run("quickstart", "--file", missing));
         var verbose = Console.run("quickstart", "--file", missing, "--verbose");
-        assertTrue(verbose.err().contains("\tat io.weirlog.cli.QuickstartCommand"), verbose.err());
+        assertTrue(verbose.err().contains("\tat io.weirlog.cli.node.QuickstartCommand"), verbose.err());
     }
 
     @Test

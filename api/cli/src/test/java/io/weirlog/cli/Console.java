@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import io.weirlog.cli.support.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,12 +9,12 @@ import java.util.List;
 /// Runs commands within the test, and keeps what they printed.
 ///
 /// @param code the exit code
-record Console(int code, String out, String err) {
-    static Console run(String... arguments) {
+public record Console(int code, String out, String err) {
+    public static Console run(String... arguments) {
         return runWithInput("", arguments);
     }
 
-    static Console runWithInput(String input, String... arguments) {
+    public static Console runWithInput(String input, String... arguments) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
@@ -21,12 +22,12 @@ record Console(int code, String out, String err) {
         return new Console(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return out.lines().toList();
     }
 
     /// What a command says that did not do it.
-    static Console failure(int code, String line) {
+    public static Console failure(int code, String line) {
         return new Console(code, "", "weirlog: " + line + System.lineSeparator());
     }
 }

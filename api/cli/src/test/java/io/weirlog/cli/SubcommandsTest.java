@@ -2,6 +2,7 @@ package io.weirlog.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.cli.support.Streams;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

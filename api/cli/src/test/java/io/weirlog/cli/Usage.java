@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import io.weirlog.cli.support.Streams;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;

@@ -1,4 +1,5 @@
-/// Measuring a cluster: pace, latencies, pauses, and the plot of percentiles. Nothing here knows the command line.
+/// The `bench` commands, which measure a running cluster. Begin with `BenchProduceCommand` and `BenchWriter`. `Pace`,
+/// `Latencies` and `Pauses` do the measuring, and do not depend on the command line.
 @NullMarked
 package io.weirlog.cli.bench;
 

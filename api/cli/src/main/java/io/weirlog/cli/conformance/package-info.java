@@ -1,5 +1,5 @@
-/// The conformance kit: plays scenarios, which are data, against clients in any language, each behind a driver that
-/// speaks lines of JSON (api/conformance/README.md).
+/// The conformance kit and its commands. It runs scenarios, which are data, against clients in any language, each
+/// behind a driver that speaks JSON lines (api/conformance/README.md). Begin with `ScenarioRunner`, then `ScenarioRun`.
 @NullMarked
 package io.weirlog.cli.conformance;
 

@@ -36,7 +36,7 @@ final class CopiedRecords implements AutoCloseable {
     }
 
     /// The next record before the end that was asked for; empty if there is none.
-    Optional<Record> next() throws MoveFailed {
+    Optional<Record> next() throws MigrationFailed {
         var begunNanos = System.nanoTime();
         while (records.isEmpty() && !isAtEnd()) {
             for (var record : consumer.poll(POLL)) {
@@ -45,7 +45,7 @@ final class CopiedRecords implements AutoCloseable {
                 }
             }
             if (records.isEmpty() && System.nanoTime() - begunNanos > PATIENCE_NANOS) {
-                throw new MoveFailed("the copy of " + partition + " cannot be read back up to " + end);
+                throw new MigrationFailed("the copy of " + partition + " cannot be read back up to " + end);
             }
         }
         return Optional.ofNullable(records.poll());

@@ -24,10 +24,10 @@ final class Copies {
     private static final long USUAL_REQUEST_BYTES_MAX = 8 << 20;
 
     private final Admin admin;
-    private final ComparedMarks marks;
-    private final Terms terms;
+    private final ComparedOffsets marks;
+    private final MigrationOptions terms;
 
-    Copies(Admin admin, ComparedMarks marks, Terms terms) {
+    Copies(Admin admin, ComparedOffsets marks, MigrationOptions terms) {
         this.admin = admin;
         this.marks = marks;
         this.terms = terms;
@@ -63,7 +63,7 @@ final class Copies {
     }
 
     /// Creates the copy if it is missing, and the partitions that the original has got since.
-    void prepare(TopicPlan plan, Consumer<String> notes) throws MoveFailed {
+    void prepare(TopicPlan plan, Consumer<String> notes) throws MigrationFailed {
         var original = plan.topic();
         var partitions = partitions(original);
         switch (plan.copy()) {
@@ -81,7 +81,7 @@ final class Copies {
     }
 
     /// Fails where [#prepare] or the copy of a partition would fail at once. Changes nothing.
-    void validate(TopicPlan plan, Consumer<String> notes) throws MoveFailed {
+    void validate(TopicPlan plan, Consumer<String> notes) throws MigrationFailed {
         if (plan.copy() instanceof TopicPlan.Copy.Missing) {
             admin.validateTopic(copyOf(plan.topic(), notes));
         } else {
@@ -97,9 +97,9 @@ final class Copies {
         }
     }
 
-    private void requireSameOriginal(SourceTopic original) throws MoveFailed {
+    private void requireSameOriginal(SourceTopic original) throws MigrationFailed {
         if (partitions(original).stream().anyMatch(partition -> marks.isOfAnother(partition, original.id()))) {
-            throw new MoveFailed("it was deleted and made again in Kafka since the copy was begun: delete the"
+            throw new MigrationFailed("it was deleted and made again in Kafka since the copy was begun: delete the"
                     + " copy, and begin anew");
         }
     }

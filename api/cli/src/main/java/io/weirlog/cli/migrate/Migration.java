@@ -30,20 +30,20 @@ public final class Migration {
 
     private final KafkaSource source;
     private final WeirlogClient target;
-    private final Terms terms;
-    private final ComparedMarks marks;
+    private final MigrationOptions terms;
+    private final ComparedOffsets marks;
     private final Copies copies;
 
-    public Migration(KafkaSource source, WeirlogClient target, Terms terms) {
+    public Migration(KafkaSource source, WeirlogClient target, MigrationOptions terms) {
         this.source = source;
         this.target = target;
         this.terms = terms;
-        this.marks = ComparedMarks.read(target.groups());
+        this.marks = ComparedOffsets.read(target.groups());
         this.copies = new Copies(target.admin(), marks, terms);
     }
 
-    static MoveFailed stopped() {
-        return new MoveFailed("interrupted: the next run goes on from here");
+    static MigrationFailed stopped() {
+        return new MigrationFailed("interrupted: the next run goes on from here");
     }
 
     /// Looks at both clusters. The topics come in the order of their names.
@@ -67,8 +67,8 @@ public final class Migration {
     }
 
     /// Returns what runs up to the last one would do. Changes nothing.
-    public List<Forecast> forecast(List<TopicPlan> plan) {
-        var topics = plan.stream().map(TopicMove::new).toList();
+    public List<DryRunResult> forecast(List<TopicPlan> plan) {
+        var topics = plan.stream().map(TopicMigration::new).toList();
         var ranges = new HashMap<String, SortedMap<Integer, SourceRange>>();
         topics.forEach(topic -> topic.then(() -> {
             ranges.put(topic.plan().name(), topic.plan().ranges());
@@ -81,29 +81,30 @@ public final class Migration {
         } catch (SourceException e) {
             topics.forEach(topic -> topic.note("--finish would fail now: " + e.getMessage()));
         }
-        return topics.stream().map(TopicMove::forecast).toList();
+        return topics.stream().map(TopicMigration::forecast).toList();
     }
 
-    private GroupMoves groupMoves(List<TopicMove> topics, Map<String, SortedMap<Integer, SourceRange>> ranges) {
+    private GroupMigration groupMoves(
+            List<TopicMigration> topics, Map<String, SortedMap<Integer, SourceRange>> ranges) {
         var byName =
                 topics.stream().collect(Collectors.toMap(topic -> topic.plan().name(), topic -> topic));
-        return new GroupMoves(
+        return new GroupMigration(
                 target,
                 terms,
                 ranges,
                 (topic, note) -> Objects.requireNonNull(byName.get(topic)).note(note));
     }
 
-    private static void requireGroups(TopicMove topic, GroupMoves groups) throws MoveFailed {
+    private static void requireGroups(TopicMigration topic, GroupMigration groups) throws MigrationFailed {
         var unfinished = groups.unfinished(topic.plan().name());
         if (unfinished.isPresent()) {
-            throw new MoveFailed("it stays closed: " + unfinished.get());
+            throw new MigrationFailed("it stays closed: " + unfinished.get());
         }
     }
 
     /// Moves the topics. One that fails does not affect the others.
-    public Outcome run(List<TopicPlan> plan, Watcher watcher) throws InterruptedException {
-        var topics = plan.stream().map(TopicMove::new).toList();
+    public MigrationResult run(List<TopicPlan> plan, ProgressListener watcher) throws InterruptedException {
+        var topics = plan.stream().map(TopicMigration::new).toList();
         try (var threads = Executors.newFixedThreadPool(
                 PARTITIONS_AT_ONCE, Thread.ofVirtual().factory())) {
             for (var topic : topics) {
@@ -120,11 +121,12 @@ public final class Migration {
                 topic.await();
             }
         }
-        var groups = terms.finishes() && !watcher.isStopped() ? finish(topics) : List.<Outcome.Group>of();
-        return new Outcome(topics.stream().map(TopicMove::outcome).toList(), groups);
+        var groups = terms.finishes() && !watcher.isStopped() ? finish(topics) : List.<MigrationResult.Group>of();
+        return new MigrationResult(topics.stream().map(TopicMigration::outcome).toList(), groups);
     }
 
-    private TopicMove.Moved move(TopicPlan plan, int number, Watcher watcher) throws MoveFailed, InterruptedException {
+    private TopicMigration.Moved move(TopicPlan plan, int number, ProgressListener watcher)
+            throws MigrationFailed, InterruptedException {
         if (watcher.isStopped()) {
             throw stopped();
         }
@@ -136,11 +138,11 @@ public final class Migration {
                 ? new PartitionCheck(source, target, plan.topic(), partition, marks, watcher).run(after)
                 : 0;
         var copied = after.end() - Math.max(after.start(), before.end());
-        return new TopicMove.Moved(number, copied, compared, after.end());
+        return new TopicMigration.Moved(number, copied, compared, after.end());
     }
 
     /// The last steps: from here on the topics are Weirlog's.
-    private List<Outcome.Group> finish(List<TopicMove> topics) {
+    private List<MigrationResult.Group> finish(List<TopicMigration> topics) {
         var whole = new HashMap<String, SortedMap<Integer, SourceRange>>();
         topics.forEach(topic -> topic.then(() -> whole.put(topic.plan().name(), quietRanges(topic))));
         if (whole.isEmpty()) {
@@ -154,24 +156,24 @@ public final class Migration {
             topic.opened();
         }));
         groups.mark(topics.stream()
-                .map(TopicMove::outcome)
-                .filter(topic -> topic.state() != Outcome.State.OPEN)
-                .map(Outcome.Topic::name)
+                .map(TopicMigration::outcome)
+                .filter(topic -> topic.state() != MigrationResult.State.OPEN)
+                .map(MigrationResult.Topic::name)
                 .collect(Collectors.toSet()));
         return groups.outcomes();
     }
 
     /// Returns the final ranges of a topic. The last run must have copied everything.
-    private SortedMap<Integer, SourceRange> quietRanges(TopicMove topic) throws MoveFailed {
+    private SortedMap<Integer, SourceRange> quietRanges(TopicMigration topic) throws MigrationFailed {
         var ranges = source.ranges(topic.plan().topic());
         for (var now : ranges.entrySet()) {
             var range = now.getValue();
             if (range.stableEnd() < range.end()) {
-                throw new MoveFailed("partition " + now.getKey() + " has an open transaction in Kafka at offset "
+                throw new MigrationFailed("partition " + now.getKey() + " has an open transaction in Kafka at offset "
                         + range.stableEnd() + ": end it, and finish again");
             }
             if (range.end() != topic.end(now.getKey())) {
-                throw new MoveFailed("somebody still writes to it in Kafka: stop its producers, and finish again");
+                throw new MigrationFailed("somebody still writes to it in Kafka: stop its producers, and finish again");
             }
         }
         return ranges;

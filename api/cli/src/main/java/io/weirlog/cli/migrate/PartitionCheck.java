@@ -19,8 +19,8 @@ final class PartitionCheck {
     private final WeirlogClient target;
     private final SourceTopic topic;
     private final PartitionRef partition;
-    private final ComparedMarks marks;
-    private final Watcher watcher;
+    private final ComparedOffsets marks;
+    private final ProgressListener watcher;
     /// Where the original began when Kafka was last asked.
     private long originalStart;
 
@@ -29,8 +29,8 @@ final class PartitionCheck {
             WeirlogClient target,
             SourceTopic topic,
             PartitionRef partition,
-            ComparedMarks marks,
-            Watcher watcher) {
+            ComparedOffsets marks,
+            ProgressListener watcher) {
         this.source = source;
         this.target = target;
         this.topic = topic;
@@ -41,7 +41,7 @@ final class PartitionCheck {
 
     /// @param extent of the copy
     /// @return how many records were compared
-    long run(TopicPlan.Extent extent) throws MoveFailed {
+    long run(TopicPlan.Extent extent) throws MigrationFailed {
         var from = extent.compareFrom();
         var end = extent.end();
         if (from >= end) {
@@ -60,7 +60,7 @@ final class PartitionCheck {
                     throw Migration.stopped();
                 }
                 if (original.isPresent() && isBehind(original, copy)) {
-                    throw new MoveFailed(partition + " lacks the record at offset "
+                    throw new MigrationFailed(partition + " lacks the record at offset "
                             + original.get().offset());
                 }
                 var next = copy.orElseThrow().offset() + 1;
@@ -90,20 +90,20 @@ final class PartitionCheck {
         return copy.isEmpty() || original.orElseThrow().offset() < copy.get().offset();
     }
 
-    private void requireSame(Record original, Record copy) throws MoveFailed {
+    private void requireSame(Record original, Record copy) throws MigrationFailed {
         if (!original.equals(copy)) {
             var what = original.timestampMillis() != copy.timestampMillis()
                     ? "time"
                     : !Arrays.equals(original.key(), copy.key())
                             ? "key"
                             : !Arrays.equals(original.value(), copy.value()) ? "value" : "headers";
-            throw new MoveFailed(
+            throw new MigrationFailed(
                     "the copy of the record at offset " + copy.offset() + " of " + partition + " has another " + what);
         }
     }
 
     /// A record may be missing in Kafka only because it was compacted or deleted there after it was copied.
-    private void requireGone(long offset) throws MoveFailed {
+    private void requireGone(long offset) throws MigrationFailed {
         if (topic.isCompacted() || offset < originalStart) {
             return;
         }
@@ -111,7 +111,7 @@ final class PartitionCheck {
                 .map(SourceRange::start)
                 .orElse(0L);
         if (offset >= originalStart) {
-            throw new MoveFailed(partition + " has a record at offset " + offset + " that Kafka does not have");
+            throw new MigrationFailed(partition + " has a record at offset " + offset + " that Kafka does not have");
         }
     }
 }

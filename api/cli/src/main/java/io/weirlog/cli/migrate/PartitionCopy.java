@@ -23,10 +23,14 @@ final class PartitionCopy {
     private final WeirlogClient target;
     private final SourceTopic topic;
     private final PartitionRef partition;
-    private final Watcher watcher;
+    private final ProgressListener watcher;
 
     PartitionCopy(
-            KafkaSource source, WeirlogClient target, SourceTopic topic, PartitionRef partition, Watcher watcher) {
+            KafkaSource source,
+            WeirlogClient target,
+            SourceTopic topic,
+            PartitionRef partition,
+            ProgressListener watcher) {
         this.source = source;
         this.target = target;
         this.topic = topic;
@@ -37,7 +41,7 @@ final class PartitionCopy {
     /// @param range what Kafka has
     /// @param before what Weirlog has
     /// @return what Weirlog has then
-    TopicPlan.Extent run(SourceRange range, TopicPlan.Extent before) throws MoveFailed, InterruptedException {
+    TopicPlan.Extent run(SourceRange range, TopicPlan.Extent before) throws MigrationFailed, InterruptedException {
         requireNoShorter(partition, range, before);
         var extent = before;
         try (var copy = target.importTo(partition, before.end());
@@ -63,7 +67,7 @@ final class PartitionCopy {
                 if (copy.position() > position) {
                     heardNanos = System.nanoTime();
                 } else if (System.nanoTime() - heardNanos > PATIENCE_NANOS) {
-                    throw new MoveFailed("nothing more of " + partition + " came from Kafka at offset " + position
+                    throw new MigrationFailed("nothing more of " + partition + " came from Kafka at offset " + position
                             + ", and it should go up to " + range.stableEnd());
                 }
             }
@@ -72,22 +76,23 @@ final class PartitionCopy {
         }
     }
 
-    static void requireNoShorter(PartitionRef partition, SourceRange range, TopicPlan.Extent copy) throws MoveFailed {
+    static void requireNoShorter(PartitionRef partition, SourceRange range, TopicPlan.Extent copy)
+            throws MigrationFailed {
         if (range.end() < copy.end()) {
-            throw new MoveFailed(partition + " ends at " + range.end() + " in Kafka, and its copy at " + copy.end()
+            throw new MigrationFailed(partition + " ends at " + range.end() + " in Kafka, and its copy at " + copy.end()
                     + ": was it deleted and made again? Then delete the copy, and begin anew");
         }
     }
 
-    private long startAfter(long offset) throws MoveFailed {
+    private long startAfter(long offset) throws MigrationFailed {
         return Optional.ofNullable(source.ranges(topic).get(partition.partition()))
                 .map(SourceRange::start)
                 .filter(start -> start > offset)
-                .orElseThrow(() -> new MoveFailed(partition + " has no offset " + offset + " in Kafka any more"));
+                .orElseThrow(() -> new MigrationFailed(partition + " has no offset " + offset + " in Kafka any more"));
     }
 
     /// Moves the beginning of the copy to that of the original.
-    private TopicPlan.Extent beginAt(long start, PartitionImport copy, TopicPlan.Extent extent) throws MoveFailed {
+    private TopicPlan.Extent beginAt(long start, PartitionImport copy, TopicPlan.Extent extent) throws MigrationFailed {
         do {
             for (var gaps = 0; gaps < GAPS_AT_ONCE && copy.position() < start; gaps++) {
                 copy.append(SourceBatches.gap(copy.position(), start));
@@ -97,7 +102,7 @@ final class PartitionCopy {
             var outcome =
                     target.admin().deleteRecords(Map.of(partition, before)).get(partition);
             if (outcome instanceof DeletionOutcome.Refused(var why)) {
-                throw new MoveFailed(partition + " cannot begin at " + before + ": " + why.getMessage());
+                throw new MigrationFailed(partition + " cannot begin at " + before + ": " + why.getMessage());
             }
         } while (copy.position() < start);
         return extent.beginningAt(start);

@@ -1,4 +1,5 @@
-/// Moves topics from a Kafka cluster to Weirlog: the work behind `weirlog migrate`.
+/// The command `migrate`, which moves topics and group offsets from a Kafka cluster. Begin with `MigrateCommand`, then
+/// `Migration`.
 @NullMarked
 package io.weirlog.cli.migrate;
 

@@ -79,7 +79,7 @@ class ScenarioTest {
 
     @Test
     void aConsumerGetsItsOwnPartitionsInOrder() {
-        var ledger = new Ledger();
+        var ledger = new DeliveryCheck();
         ledger.opened("a", "readers");
         assertDoesNotThrow(() -> ledger.took("a", answer("[0]", "[[0, 5], [0, 6]]", "[]")));
         assertFails("a has offset 8 of partition 0 where 7 was next", ledger, "a", answer("[]", "[[0, 8]]", "[]"));
@@ -89,7 +89,7 @@ class ScenarioTest {
 
     @Test
     void aPartitionHasOneMember() {
-        var ledger = new Ledger();
+        var ledger = new DeliveryCheck();
         ledger.opened("a", "readers");
         ledger.opened("b", "readers");
         ledger.opened("c", "others");
@@ -103,7 +103,7 @@ class ScenarioTest {
 
     @Test
     void whoIsFencedHasNothingAnyMore() {
-        var ledger = new Ledger();
+        var ledger = new DeliveryCheck();
         ledger.opened("a", "readers");
         ledger.opened("b", "readers");
         assertDoesNotThrow(() -> ledger.took("a", answer("[0]", "[[0, 5]]", "[]")));
@@ -116,7 +116,7 @@ class ScenarioTest {
         assertDoesNotThrow(() -> ledger.took("b", answer("[0]", "[[0, 5]]", "[]")));
     }
 
-    private static void assertFails(String why, Ledger ledger, String consumer, JsonObject answer) {
+    private static void assertFails(String why, DeliveryCheck ledger, String consumer, JsonObject answer) {
         assertEquals(
                 why,
                 assertThrows(StepFailed.class, () -> ledger.took(consumer, answer))

@@ -1,0 +1,41 @@
+package io.weirlog.cli.access;
+
+import picocli.CommandLine.Command;
+
+/// The command groups for access control.
+public final class AccessCommands {
+    private AccessCommands() {}
+
+    @Command(
+            name = "user",
+            description = "Add, list and delete users who log in with a password.",
+            synopsisSubcommandLabel = "COMMAND",
+            subcommands = {
+                UserAddCommand.class,
+                UserListCommand.class,
+                UserPasswordCommand.class,
+                UserDeleteCommand.class
+            })
+    public static final class UserCommand {}
+
+    @Command(
+            name = "token",
+            description = "Create, list and revoke tokens by which programs log in.",
+            synopsisSubcommandLabel = "COMMAND",
+            subcommands = {TokenCreateCommand.class, TokenListCommand.class, TokenRevokeCommand.class})
+    public static final class TokenCommand {}
+
+    @Command(
+            name = "acl",
+            description = "Add, list, remove and explain access rules.",
+            synopsisSubcommandLabel = "COMMAND",
+            subcommands = {AclAddCommand.class, AclListCommand.class, AclRemoveCommand.class, AclExplainCommand.class})
+    public static final class AclCommand {}
+
+    @Command(
+            name = "quota",
+            description = "Set, list and delete limits of users and clients.",
+            synopsisSubcommandLabel = "COMMAND",
+            subcommands = {QuotaSetCommand.class, QuotaListCommand.class, QuotaDeleteCommand.class})
+    public static final class QuotaCommand {}
+}

@@ -1,0 +1,54 @@
+package io.weirlog.cli.access;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.Streams;
+import io.weirlog.client.Access;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.v1.ErrorReason;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/// Changes access rules, and asks before somebody shuts themselves out.
+final class AclChange {
+    /// As many as a request may have.
+    private static final int RULES_PER_REQUEST = 1_000;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask, even if you could not change access rules any more.")
+    private boolean yes;
+
+    void make(Streams streams, Access access, List<AccessRule> remove, List<AccessRule> add) throws CommandFailed {
+        for (int from = 0; from < remove.size(); from += RULES_PER_REQUEST) {
+            alter(streams, access, remove.subList(from, Math.min(remove.size(), from + RULES_PER_REQUEST)), List.of());
+        }
+        for (int from = 0; from < add.size(); from += RULES_PER_REQUEST) {
+            alter(streams, access, List.of(), add.subList(from, Math.min(add.size(), from + RULES_PER_REQUEST)));
+        }
+    }
+
+    private void alter(Streams streams, Access access, List<AccessRule> remove, List<AccessRule> add)
+            throws CommandFailed {
+        try {
+            access.alterRules(remove, add, yes);
+        } catch (WeirlogException e) {
+            if (e.reason() != ErrorReason.ERROR_REASON_WOULD_LOCK_OUT) {
+                throw e;
+            }
+            if (!Confirmation.ask(streams, "Afterwards you cannot change access rules any more. Go on?")) {
+                throw new CommandFailed("nothing was changed: say yes, or give --yes", e);
+            }
+            access.alterRules(remove, add, true);
+        }
+    }
+
+    /// One rule a line, for people.
+    static String text(List<AccessRule> rules) {
+        return String.join(
+                System.lineSeparator(),
+                rules.stream().map(rule -> ErrorLines.oneLine(rule.toString())).toList());
+    }
+}

@@ -1,0 +1,75 @@
+package io.weirlog.cli.access;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.client.AccessExplanation;
+import io.weirlog.client.AccessRule;
+import java.util.ArrayList;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "explain",
+        description = "Tell whether a user may do something, which rule decides, and what would have to change.")
+final class AclExplainCommand extends ClientCommand {
+    @Mixin
+    private final AclOptions options = new AclOptions();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        var asked = options.rules(true);
+        if (asked.size() != 1) {
+            throw new CommandFailed("ask about one thing, such as --write orders");
+        }
+        var rule = asked.getFirst();
+        if (rule.prefix()) {
+            throw new CommandFailed("ask about one name, not about all that begin with " + rule.resource());
+        }
+        try (var client = bootstrap.client()) {
+            var host = Optional.of(rule.host()).filter(address -> !address.equals(AccessRule.ANY));
+            var explained = client.admin()
+                    .access()
+                    .explain(rule.principal(), host, rule.operation(), rule.type(), rule.resource());
+            print(() -> text(explained, rule.principal()), () -> json(explained));
+        }
+        return ExitCode.OK;
+    }
+
+    private static String text(AccessExplanation explained, String principal) {
+        var lines = new ArrayList<String>();
+        if (explained.allowed()) {
+            lines.add("allowed: "
+                    + explained
+                            .decidedBy()
+                            .map(AccessRule::toString)
+                            .orElseGet(() -> principal + " is a super user (auth.super.users)"));
+        } else if (explained.denials().isEmpty() && explained.missing().isEmpty()) {
+            lines.add("denied: no rule can allow it, only auth.super.users");
+        } else if (explained.denials().isEmpty()) {
+            lines.add("denied: no rule allows it");
+        }
+        explained.denials().forEach(rule -> lines.add("denied: " + rule));
+        explained.elsewhere().forEach(rule -> lines.add("but from there: " + rule));
+        if (!explained.denials().isEmpty() || explained.missing().isPresent()) {
+            lines.add("to allow it:");
+            explained.denials().forEach(rule -> lines.add("  weirlog acl remove " + AclOptions.arguments(rule)));
+            explained.missing().ifPresent(rule -> lines.add("  weirlog acl add " + AclOptions.arguments(rule)));
+        }
+        return String.join(
+                System.lineSeparator(),
+                lines.stream().map(line -> line.replaceAll("\\p{Cc}", "?")).toList());
+    }
+
+    private static JsonObject json(AccessExplanation explained) {
+        var json = new JsonObject();
+        json.addProperty("allowed", explained.allowed());
+        explained.decidedBy().ifPresent(rule -> json.add("decided_by", AclJson.of(rule)));
+        json.add("denials", AclJson.of(explained.denials()));
+        explained.missing().ifPresent(rule -> json.add("missing", AclJson.of(rule)));
+        json.add("elsewhere", AclJson.of(explained.elsewhere()));
+        return json;
+    }
+}

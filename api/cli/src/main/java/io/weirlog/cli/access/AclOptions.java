@@ -1,0 +1,159 @@
+package io.weirlog.cli.access;
+
+import io.weirlog.client.AccessOperation;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.ResourceType;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Who may do what to what: each option makes a rule.
+public final class AclOptions {
+    private static final int RULE_PARTS = 3;
+
+    /// What a shell leaves as it is.
+    private static final Pattern PLAIN = Pattern.compile("[\\w.:/@-]+");
+
+    @Parameters(paramLabel = "USER", description = "Whom it concerns; * (quoted) is everybody.")
+    private String principal = "";
+
+    @Option(
+            names = "--read",
+            paramLabel = "TOPIC",
+            description = {
+                "To read a topic. 'orders-*' is every one that begins with orders-, '*' each.",
+                "This and the others may be repeated."
+            })
+    private List<String> read = List.of();
+
+    @Option(names = "--write", paramLabel = "TOPIC", description = "To write to a topic.")
+    private List<String> write = List.of();
+
+    @Option(names = "--group", paramLabel = "GROUP", description = "To consume as a member of a group.")
+    private List<String> groups = List.of();
+
+    @Option(
+            names = "--transactional-id",
+            paramLabel = "ID",
+            description = "To write in transactions under a transactional id.")
+    private List<String> transactionalIds = List.of();
+
+    @Option(
+            names = "--operation",
+            paramLabel = "OPERATION:TYPE:NAME",
+            description = {
+                "Any other, such as delete:topic:orders, all:group:* or alter:cluster.",
+                "Operations: all, read, write, create, delete, alter, describe, cluster-action, describe-configs,"
+                        + " alter-configs, idempotent-write.",
+                "Types: topic, group, transactional-id, cluster."
+            })
+    private List<String> operations = List.of();
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            defaultValue = AccessRule.ANY,
+            description = "From this address only, or from a block such as 10.0.0.0/8.")
+    private String host = AccessRule.ANY;
+
+    public String principal() {
+        return principal;
+    }
+
+    /// As the cluster writes it, so that a rule is found again: an IPv6 address can be written in many ways. What is no
+    /// address is refused there.
+    private String host() {
+        if (host.indexOf(':') < 0) {
+            return host;
+        }
+        int slash = host.indexOf('/') < 0 ? host.length() : host.indexOf('/');
+        try {
+            return InetAddress.ofLiteral(host.substring(0, slash)).getHostAddress() + host.substring(slash);
+        } catch (IllegalArgumentException e) {
+            return host;
+        }
+    }
+
+    /// @param allow whether the rules allow or deny
+    public List<AccessRule> rules(boolean allow) {
+        var rules = new ArrayList<AccessRule>();
+        read.forEach(name -> rules.add(rule(AccessOperation.READ, ResourceType.TOPIC, name)));
+        write.forEach(name -> rules.add(rule(AccessOperation.WRITE, ResourceType.TOPIC, name)));
+        groups.forEach(name -> rules.add(rule(AccessOperation.READ, ResourceType.GROUP, name)));
+        transactionalIds.forEach(name -> rules.add(rule(AccessOperation.WRITE, ResourceType.TRANSACTIONAL_ID, name)));
+        operations.forEach(text -> rules.add(parse(text)));
+        var from = host();
+        return rules.stream()
+                .map(rule -> rule.from(from))
+                .map(rule -> allow ? rule : rule.denied())
+                .toList();
+    }
+
+    private AccessRule rule(AccessOperation operation, ResourceType type, String pattern) {
+        return AccessRule.allow(principal, operation, type, pattern);
+    }
+
+    private AccessRule parse(String text) {
+        var parts = text.split(":", RULE_PARTS);
+        var operation = constant(AccessOperation.values(), AccessOperation.UNKNOWN, parts[0], text);
+        var type = constant(ResourceType.values(), ResourceType.UNKNOWN, parts.length > 1 ? parts[1] : "", text);
+        if (type == ResourceType.CLUSTER && parts.length < RULE_PARTS) {
+            return rule(operation, type, AccessRule.CLUSTER);
+        }
+        if (parts.length < RULE_PARTS) {
+            throw new IllegalArgumentException("--operation " + text + " names nothing: write OPERATION:TYPE:NAME");
+        }
+        return rule(operation, type, parts[2]);
+    }
+
+    /// How a shell is told to name this rule.
+    public static String arguments(AccessRule rule) {
+        var options = option(rule)
+                + (rule.host().equals(AccessRule.ANY) ? "" : " --host " + rule.host())
+                + (rule.allow() ? "" : " --deny");
+        var principal = rule.principal();
+        if (principal.startsWith("-")) {
+            return options + " -- " + quoted(principal);
+        }
+        // One `@` alone would name a file of arguments.
+        return quoted(principal.startsWith("@") ? "@" + principal : principal) + " " + options;
+    }
+
+    private static String option(AccessRule rule) {
+        var name = quoted(rule.pattern());
+        var mayBeAlone = !rule.pattern().startsWith("-") && !rule.pattern().startsWith("@");
+        if (mayBeAlone && rule.type() == ResourceType.TOPIC && rule.operation() == AccessOperation.READ) {
+            return "--read " + name;
+        }
+        if (mayBeAlone && rule.type() == ResourceType.TOPIC && rule.operation() == AccessOperation.WRITE) {
+            return "--write " + name;
+        }
+        if (mayBeAlone && rule.type() == ResourceType.GROUP && rule.operation() == AccessOperation.READ) {
+            return "--group " + name;
+        }
+        return "--operation " + quoted(word(rule.operation()) + ":" + word(rule.type()) + ":" + rule.pattern());
+    }
+
+    private static String quoted(String text) {
+        return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /// As the options take it.
+    static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static <E extends Enum<E>> E constant(E[] constants, E unknown, String word, String text) {
+        var name = word.toUpperCase(Locale.ROOT).replace('-', '_');
+        return Arrays.stream(constants)
+                .filter(constant -> constant != unknown && constant.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("--operation " + text + ": '" + word
+                        + "' is none; write OPERATION:TYPE:NAME, such as delete:topic:orders"));
+    }
+}

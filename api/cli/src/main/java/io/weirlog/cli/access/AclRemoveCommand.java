@@ -1,0 +1,65 @@
+package io.weirlog.cli.access;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.Access;
+import io.weirlog.client.AccessRule;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "remove", description = "Remove access rules, named as they were added.")
+final class AclRemoveCommand extends ClientCommand {
+    @Mixin
+    private final AclOptions options = new AclOptions();
+
+    @Mixin
+    private final AclChange change = new AclChange();
+
+    @Option(names = "--deny", description = "Rules that deny it.")
+    private boolean deny;
+
+    @Option(names = "--all", description = "All rules for this user.")
+    private boolean all;
+
+    @Override
+    public Integer call() throws CommandFailed {
+        var named = options.rules(!deny);
+        if (named.isEmpty() != all) {
+            throw new CommandFailed("name the rules to remove by --read, --write and so on, or give --all");
+        }
+        List<AccessRule> removed;
+        try (var client = bootstrap.client()) {
+            var access = client.admin().access();
+            removed = all ? access.listRules(Optional.of(options.principal())) : existing(access, named);
+            change.make(streams(), access, removed, List.of());
+        }
+        print(
+                () -> "removed " + Quantities.count(removed.size(), "rule")
+                        + (removed.isEmpty() ? "" : ":" + System.lineSeparator() + AclChange.text(removed)),
+                () -> Json.object("removed", AclJson.of(removed)));
+        return ExitCode.OK;
+    }
+
+    /// A rule that is not there is most likely another one mistyped.
+    private List<AccessRule> existing(Access access, List<AccessRule> named) throws CommandFailed {
+        var missing = new HashSet<>(named);
+        access.listRules(Optional.of(options.principal())).forEach(missing::remove);
+        if (!missing.isEmpty()) {
+            throw new CommandFailed("there is no such rule: "
+                    + missing.stream()
+                            .map(AccessRule::toString)
+                            .sorted()
+                            .findFirst()
+                            .orElseThrow()
+                    + "; see `weirlog acl list`. Nothing was removed");
+        }
+        return named;
+    }
+}

@@ -1,0 +1,53 @@
+package io.weirlog.cli.access;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.SecretLine;
+import io.weirlog.cli.support.Streams;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/// Where a new password comes from. It cannot be an argument: other users of the machine see those.
+final class PasswordOption {
+    private static final String STANDARD_INPUT = "-";
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = {
+                "A file whose first line is the password; - for standard input.",
+                "Default: it is asked for at the terminal."
+            })
+    private Optional<String> file = Optional.empty();
+
+    /// The caller clears it after its use.
+    char[] read(Streams streams, String user) throws IOException, CommandFailed {
+        if (file.isEmpty()) {
+            return ask(user);
+        }
+        if (file.get().equals(STANDARD_INPUT)) {
+            return SecretLine.read(streams.in(), "the password");
+        }
+        return SecretLine.read(Path.of(file.get()), "the password");
+    }
+
+    private static char[] ask(String user) throws CommandFailed {
+        var terminal = Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .orElseThrow(() -> new CommandFailed("there is no terminal to ask for the password at: give"
+                        + " --password-file FILE, or - for standard input"));
+        var password = terminal.readPassword("Password for %s: ", ErrorLines.oneLine(user));
+        var again = terminal.readPassword("Once more: ");
+        if (password == null || password.length == 0) {
+            throw new CommandFailed("no password was given");
+        }
+        if (!Arrays.equals(password, again)) {
+            throw new CommandFailed("these were two different passwords: nothing was changed");
+        }
+        return password;
+    }
+}

@@ -1,0 +1,52 @@
+package io.weirlog.cli.access;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.client.NewToken;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "create",
+        description = {
+            "Create a token by which a program is a user, and print it.",
+            "It is shown once: the cluster keeps its hash only."
+        })
+final class TokenCreateCommand extends ClientCommand {
+    @Parameters(paramLabel = "USER", description = "Who the program is; needs no password.")
+    private String user = "";
+
+    @Option(
+            names = "--expires-in",
+            paramLabel = "TIME",
+            defaultValue = "90d",
+            description = "How long it is valid, such as 12h; default 90d.")
+    private Duration lifetime = Duration.ZERO; // Replaced by picocli.
+
+    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "What it is for.")
+    private String description = "";
+
+    @Override
+    public Integer call() {
+        NewToken token;
+        try (var client = bootstrap.client()) {
+            token = client.admin().access().createToken(user, lifetime, description);
+        }
+        if (!output.json()) {
+            // Beside the token, which scripts take from the output as it is.
+            streams()
+                    .err()
+                    .println("token " + token.listing().id() + " of " + ErrorLines.oneLine(user) + " until "
+                            + token.listing().expiresAt() + ":");
+        }
+        print(token::text, () -> {
+            var json = TokenListCommand.json(token.listing());
+            json.addProperty("token", token.text());
+            return json;
+        });
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,22 @@
+package io.weirlog.cli.access;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "revoke", description = "Make a token worthless.")
+final class TokenRevokeCommand extends ClientCommand {
+    @Parameters(paramLabel = "ID", description = "The token's id, as `token list` shows it.")
+    private String id = "";
+
+    @Override
+    public Integer call() {
+        try (var client = bootstrap.client()) {
+            client.admin().access().revokeToken(id);
+            print(() -> "revoked token " + id, () -> Json.object("revoked", id));
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,38 @@
+package io.weirlog.cli.access;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.ErrorLines;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "delete",
+        description = {
+            "Delete a user, with all tokens.",
+            "Access rules and quotas stay, for whoever has that name; see `acl remove --all`."
+        })
+final class UserDeleteCommand extends ClientCommand {
+    @Parameters(paramLabel = "NAME", description = "The user's name.")
+    private String name = "";
+
+    @Override
+    public Integer call() {
+        try (var client = bootstrap.client()) {
+            var access = client.admin().access();
+            // Before: nobody can ask anything any more who has deleted themselves.
+            int rules = access.listRules(Optional.of(name)).size();
+            access.deleteUser(name);
+            var left = rules == 0 ? "" : "; access rules that stay for that name: " + rules;
+            print(() -> "deleted user " + ErrorLines.oneLine(name) + left, () -> {
+                var json = new JsonObject();
+                json.addProperty("deleted", name);
+                json.addProperty("rules_left", rules);
+                return json;
+            });
+        }
+        return ExitCode.OK;
+    }
+}

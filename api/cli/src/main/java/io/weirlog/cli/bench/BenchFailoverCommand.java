@@ -1,0 +1,119 @@
+package io.weirlog.cli.bench;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.record.ProducerFlags;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Interruption;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.LiveLine;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.cli.support.TextTable;
+import io.weirlog.client.Acknowledgement;
+import io.weirlog.client.ProducerRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "failover",
+        description = "Write to all partitions at a fixed rate, 1000 records per second by default, and tell when a"
+                + " partition acknowledges nothing: stop, kill or cut off brokers meanwhile.")
+final class BenchFailoverCommand extends ClientCommand {
+    private static final int RATE_DEFAULT = 1_000;
+    private static final int RECORD_BYTES_DEFAULT = 100;
+    private static final long NOTICED_MILLIS_MIN = 200;
+
+    @Mixin
+    private final BenchFlags load = new BenchFlags();
+
+    @Mixin
+    private final ProducerFlags flags = new ProducerFlags();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        var rate = OptionalInt.of(load.rateOr(RATE_DEFAULT));
+        var values = new Values(
+                load.recordBytesOr(RECORD_BYTES_DEFAULT),
+                ThreadLocalRandom.current().nextLong());
+        try (var interruption = new Interruption(streams().out());
+                var client = bootstrap.client();
+                var topic = new BenchTopic(client, load, streams().err());
+                var producer = client.producer(flags.options())) {
+            var writer = new BenchWriter(producer, interruption);
+            var next = new AtomicInteger();
+            BenchWriter.Outcome outcome;
+            Pauses pauses;
+            try (var live = new LiveLine(streams())) {
+                writer.write(rate, load.warmUp(), _ -> record(topic, values, next), (_, _) -> {}, live)
+                        .requireSuccess();
+                pauses = new Pauses(
+                        topic.partitions(), System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(NOTICED_MILLIS_MIN));
+                outcome = writer.write(
+                        rate,
+                        load.duration(),
+                        _ -> record(topic, values, next),
+                        (acknowledgement, nowNanos) -> acknowledged(pauses, acknowledgement, nowNanos),
+                        live);
+            }
+            var longest = pauses.longest(System.nanoTime());
+            print(() -> table(longest), () -> json(topic.name(), outcome, longest));
+            outcome.requireSuccess();
+        }
+        return ExitCode.OK;
+    }
+
+    private static ProducerRecord record(BenchTopic topic, Values values, AtomicInteger next) {
+        return ProducerRecord.of(topic.name(), values.next())
+                .toPartition(Math.floorMod(next.getAndIncrement(), topic.partitions()));
+    }
+
+    private void acknowledged(Pauses pauses, Acknowledgement acknowledgement, long nowNanos) {
+        pauses.acknowledged(acknowledgement.partition(), nowNanos)
+                .ifPresent(pause -> print(
+                        () -> "partition " + pause.partition() + ": nothing acknowledged for " + millis(pause)
+                                + " ms, from " + time(pause) + " on",
+                        () -> json(pause)));
+        streams().out().flush();
+    }
+
+    private static String millis(Pauses.Pause pause) {
+        return Quantities.number(TimeUnit.NANOSECONDS.toMillis(pause.nanos()));
+    }
+
+    private static Instant time(Pauses.Pause pause) {
+        return Instant.now()
+                .minus(Duration.ofNanos(System.nanoTime() - pause.beganNanos()))
+                .truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    private static String table(List<Pauses.Pause> longest) {
+        var table = new TextTable("PARTITION", "LONGEST PAUSE MS", "FROM");
+        longest.forEach(pause -> table.row(pause.partition(), millis(pause), time(pause)));
+        return table.toString();
+    }
+
+    private static JsonObject json(Pauses.Pause pause) {
+        var json = new JsonObject();
+        json.addProperty("partition", pause.partition());
+        json.addProperty("pause_millis", TimeUnit.NANOSECONDS.toMillis(pause.nanos()));
+        json.addProperty("from", time(pause).toString());
+        return json;
+    }
+
+    private static JsonObject json(String topic, BenchWriter.Outcome outcome, List<Pauses.Pause> longest) {
+        var json = new JsonObject();
+        json.addProperty("topic", topic);
+        json.addProperty("records", outcome.tally().acknowledged());
+        json.add("longest_pauses", Json.array(longest, BenchFailoverCommand::json));
+        return json;
+    }
+}

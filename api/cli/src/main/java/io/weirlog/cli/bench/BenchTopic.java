@@ -1,0 +1,49 @@
+package io.weirlog.cli.bench;
+
+import io.weirlog.client.TopicDescription;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import java.io.PrintStream;
+import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// The topic that a measurement writes to. One that was made for it goes with it.
+final class BenchTopic implements AutoCloseable {
+    private final WeirlogClient client;
+    private final PrintStream err;
+    private final TopicDescription topic;
+    private final boolean temporary;
+
+    BenchTopic(WeirlogClient client, BenchFlags flags, PrintStream err) {
+        this.client = client;
+        this.err = err;
+        this.temporary = flags.topic().isEmpty();
+        this.topic = flags.topic().isPresent()
+                ? client.admin().describeTopic(flags.topic().get())
+                : client.admin().createTopic(flags.temporary(freshName()));
+    }
+
+    private static String freshName() {
+        return "bench-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    }
+
+    String name() {
+        return topic.name();
+    }
+
+    int partitions() {
+        return topic.partitions().size();
+    }
+
+    @Override
+    public void close() {
+        if (!temporary) {
+            return;
+        }
+        try {
+            client.admin().deleteTopic(topic.name());
+        } catch (WeirlogException e) {
+            err.println("weirlog: the topic " + topic.name() + " is left over: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.weirlog.cli.bench;
+
+import io.weirlog.cli.record.SendTally;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Interruption;
+import io.weirlog.cli.support.LiveLine;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.Acknowledgement;
+import io.weirlog.client.Producer;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.SendCallback;
+import io.weirlog.client.WeirlogException;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
+
+/// Writes records for a while, each when it is due.
+final class BenchWriter {
+    private static final Duration FLUSH_MAX = Duration.ofMinutes(2);
+
+    private final Producer producer;
+    private final Interruption interruption;
+
+    BenchWriter(Producer producer, Interruption interruption) {
+        this.producer = producer;
+        this.interruption = interruption;
+    }
+
+    /// What became of the records of one run, and how long each took from the moment at which it was due.
+    static final class Outcome {
+        private final SendTally tally = new SendTally();
+        private final Latencies latencies = new Latencies();
+        private long sent;
+        private Duration took = Duration.ZERO;
+
+        SendTally tally() {
+            return tally;
+        }
+
+        Latencies latencies() {
+            return latencies;
+        }
+
+        /// Records that were handed over.
+        long sent() {
+            return sent;
+        }
+
+        /// Until the last one was acknowledged.
+        Duration took() {
+            return took;
+        }
+
+        void requireSuccess() throws CommandFailed {
+            var failures = tally.failures();
+            if (failures.isPresent()) {
+                throw new CommandFailed(failures.get());
+            }
+        }
+
+        /// @throws CommandFailed if the client was too slow: the cluster was not asked for what was wanted
+        void requireRate(int recordsPerSecond, Duration duration) throws CommandFailed {
+            var wanted = recordsPerSecond * duration.toMillis() / 1_000;
+            if (sent < wanted - wanted / 20) {
+                throw new CommandFailed("the rate could not be kept: " + Quantities.number(sent) + " of "
+                        + Quantities.number(wanted) + " records were sent in time");
+            }
+        }
+    }
+
+    /// @param records makes the record that is due at a moment
+    /// @param acknowledged told of each acknowledgement, with the moment at which it came
+    /// @param live tells how things stand
+    Outcome write(
+            OptionalInt rate,
+            Duration duration,
+            LongFunction<ProducerRecord> records,
+            BiConsumer<Acknowledgement, Long> acknowledged,
+            LiveLine live) {
+        var outcome = new Outcome();
+        var beganNanos = System.nanoTime();
+        var pace = new Pace(rate);
+        while (!interruption.isRequested()) {
+            var dueNanos = pace.awaitNext();
+            var nowNanos = System.nanoTime();
+            if (Math.max(dueNanos - beganNanos, nowNanos - beganNanos) >= duration.toNanos()) {
+                break;
+            }
+            outcome.tally.handing();
+            producer.send(records.apply(dueNanos), new Timed(outcome, dueNanos, acknowledged));
+            outcome.sent++;
+            live.tell(nowNanos, () -> {
+                var recent = outcome.latencies.recent();
+                return Quantities.seconds(Duration.ofNanos(nowNanos - beganNanos)) + ": "
+                        + Quantities.number(recent.getTotalCount()) + " records, p50 "
+                        + BenchReport.millis(recent.getValueAtPercentile(50)) + " ms, p99 "
+                        + BenchReport.millis(recent.getValueAtPercentile(99)) + " ms";
+            });
+        }
+        producer.flush(FLUSH_MAX);
+        outcome.took = Duration.ofNanos(System.nanoTime() - beganNanos);
+        return outcome;
+    }
+
+    private record Timed(Outcome outcome, long dueNanos, BiConsumer<Acknowledgement, Long> acknowledged)
+            implements SendCallback {
+        @Override
+        public void onAcknowledged(Acknowledgement acknowledgement) {
+            var nowNanos = System.nanoTime();
+            outcome.latencies.add(nowNanos - dueNanos);
+            outcome.tally.onAcknowledged(acknowledgement);
+            acknowledged.accept(acknowledgement, nowNanos);
+        }
+
+        @Override
+        public void onFailed(WeirlogException failure) {
+            outcome.tally.onFailed(failure);
+        }
+    }
+}

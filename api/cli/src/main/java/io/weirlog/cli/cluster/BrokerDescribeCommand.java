@@ -1,0 +1,70 @@
+package io.weirlog.cli.cluster;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Json;
+import io.weirlog.client.BrokerDescription;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.StopCheck;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "describe", description = "Show a broker, and whether it could be stopped now.")
+final class BrokerDescribeCommand extends ClientCommand {
+    @Parameters(paramLabel = "ID", description = "The broker's node.id.")
+    private int id;
+
+    @Override
+    public Integer call() throws CommandFailed {
+        try (var client = bootstrap.client()) {
+            var check = client.admin().checkStop(Converters.brokerId(id));
+            var broker = client.admin().describeCluster().brokers().stream()
+                    .filter(one -> one.id().value() == id)
+                    .findFirst()
+                    .orElseThrow(() -> new CommandFailed("there is no broker " + id));
+            print(() -> text(broker, check), () -> json(broker, check));
+        }
+        return ExitCode.OK;
+    }
+
+    private static String text(BrokerDescription broker, StopCheck check) {
+        return BrokerOutput.table(List.of(broker)) + System.lineSeparator() + System.lineSeparator() + verdict(check);
+    }
+
+    static String verdict(StopCheck check) {
+        if (check.safe()) {
+            return "it can be stopped now";
+        }
+        var lines = new StringBuilder("it should not be stopped now:");
+        named(lines, "nobody else could lead ", check.unavailable());
+        named(lines, "too few replicas would be in sync of ", check.underMinInSync());
+        if (check.unavailable().isEmpty() && check.underMinInSync().isEmpty()) {
+            lines.append(System.lineSeparator())
+                    .append("  too few controllers would be left to change the metadata: see weirlog controller list");
+        }
+        return lines.toString();
+    }
+
+    private static void named(StringBuilder lines, String what, List<PartitionRef> partitions) {
+        if (!partitions.isEmpty()) {
+            lines.append(System.lineSeparator())
+                    .append("  ")
+                    .append(what)
+                    .append(partitions.stream().map(PartitionRef::toString).collect(Collectors.joining(", ")));
+        }
+    }
+
+    private static JsonObject json(BrokerDescription broker, StopCheck check) {
+        var json = BrokerOutput.json(broker);
+        json.addProperty("can_stop", check.safe());
+        json.add("unavailable", Json.strings(check.unavailable()));
+        json.add("under_min_in_sync", Json.strings(check.underMinInSync()));
+        json.addProperty("leaderships_to_move", check.leadershipsToMove());
+        return json;
+    }
+}

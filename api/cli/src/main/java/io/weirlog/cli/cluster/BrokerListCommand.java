@@ -1,0 +1,18 @@
+package io.weirlog.cli.cluster;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+
+@Command(name = "list", description = "List all brokers.")
+final class BrokerListCommand extends ClientCommand {
+    @Override
+    public Integer call() {
+        try (var client = bootstrap.client()) {
+            var brokers = client.admin().describeCluster().brokers();
+            print(() -> BrokerOutput.table(brokers), () -> Json.array(brokers, BrokerOutput::json));
+        }
+        return ExitCode.OK;
+    }
+}

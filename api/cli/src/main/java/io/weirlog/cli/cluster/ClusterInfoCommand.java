@@ -1,0 +1,72 @@
+package io.weirlog.cli.cluster;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.TextTable;
+import io.weirlog.client.ClusterDescription;
+import io.weirlog.common.BrokerId;
+import java.util.HashMap;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+
+@Command(name = "info", description = "Show the cluster's controllers and brokers.")
+final class ClusterInfoCommand extends ClientCommand {
+    @Override
+    public Integer call() {
+        try (var client = bootstrap.client()) {
+            var cluster = client.admin().describeCluster();
+            var versions = new HashMap<BrokerId, String>();
+            client.admin()
+                    .describeNodes()
+                    .forEach(node -> node.version().ifPresent(version -> versions.put(node.node(), version)));
+            print(() -> text(cluster, versions), () -> json(cluster, versions));
+        }
+        return ExitCode.OK;
+    }
+
+    private static String text(ClusterDescription cluster, Map<BrokerId, String> versions) {
+        var controllers = new TextTable("CONTROLLER", "ADDRESS", "STATE", "VERSION");
+        cluster.controllers()
+                .forEach(controller -> controllers.row(
+                        controller.node(),
+                        controller.address(),
+                        cluster.activeController()
+                                        .filter(controller.node()::equals)
+                                        .isPresent()
+                                ? "active"
+                                : "-",
+                        versions.getOrDefault(controller.node(), "-")));
+        return String.join(
+                System.lineSeparator(),
+                "cluster " + cluster.clusterId() + ", as node " + cluster.node() + " of version " + cluster.version()
+                        + " sees it; it works at feature level " + cluster.featureLevel(),
+                "",
+                controllers.toString(),
+                "",
+                BrokerOutput.table(cluster.brokers(), versions));
+    }
+
+    private static JsonObject json(ClusterDescription cluster, Map<BrokerId, String> versions) {
+        var json = new JsonObject();
+        json.addProperty("cluster_id", cluster.clusterId());
+        json.addProperty("node_id", cluster.node().value());
+        json.addProperty("version", cluster.version());
+        json.addProperty("feature_level", cluster.featureLevel());
+        cluster.activeController().map(BrokerId::value).ifPresent(id -> json.addProperty("active_controller_id", id));
+        json.add("controllers", Json.array(cluster.controllers(), controller -> {
+            var entry = new JsonObject();
+            entry.addProperty("node_id", controller.node().value());
+            entry.addProperty("address", controller.address());
+            entry.addProperty("version", versions.get(controller.node()));
+            return entry;
+        }));
+        json.add("brokers", Json.array(cluster.brokers(), broker -> {
+            var entry = BrokerOutput.json(broker);
+            entry.addProperty("version", versions.get(broker.id()));
+            return entry;
+        }));
+        return json;
+    }
+}

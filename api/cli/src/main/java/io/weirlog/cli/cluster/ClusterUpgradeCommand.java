@@ -1,0 +1,73 @@
+package io.weirlog.cli.cluster;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.client.FeatureUpgrade;
+import java.util.OptionalInt;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "upgrade",
+        description = "Use what a newer version brought, once all nodes run it; there is no way back.")
+final class ClusterUpgradeCommand extends ClientCommand {
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Option(
+            names = "--level",
+            paramLabel = "LEVEL",
+            defaultValue = "0",
+            description = "The feature level to work at; default: the highest that all nodes support.")
+    private int level;
+
+    @Option(names = "--dry-run", description = "Only tell whether it could be done.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws CommandFailed {
+        var wanted = level == 0 ? OptionalInt.empty() : OptionalInt.of(level);
+        try (var client = bootstrap.client()) {
+            var plan = UpgradePlan.of(client.admin(), wanted);
+            var possible = plan.possible();
+            if (dryRun || possible.level() == possible.before()) {
+                print(plan, plan.text(), possible);
+                return ExitCode.OK;
+            }
+            if (!confirmation.isGiven()) {
+                streams().err().print(plan.text());
+            }
+            confirmation.require(
+                    streams(),
+                    "raise the feature level from %d to %d? Older versions cannot join from then on"
+                            .formatted(possible.before(), possible.level()),
+                    "changed");
+            print(plan, "", client.admin().upgradeCluster(OptionalInt.of(possible.level()), false));
+        }
+        return ExitCode.OK;
+    }
+
+    private void print(UpgradePlan plan, String before, FeatureUpgrade upgrade) {
+        print(() -> before + text(upgrade), () -> {
+            var json = new JsonObject();
+            json.addProperty("feature_level_before", upgrade.before());
+            json.addProperty("feature_level", upgrade.level());
+            json.addProperty("dry_run", dryRun);
+            plan.addTo(json);
+            return json;
+        });
+    }
+
+    private String text(FeatureUpgrade upgrade) {
+        if (upgrade.before() == upgrade.level()) {
+            return "the cluster works at feature level " + upgrade.level()
+                    + (level == 0 ? " already, the highest that all nodes support" : " already");
+        }
+        return (dryRun ? "the feature level could be raised from %d to %d" : "raised the feature level from %d to %d")
+                .formatted(upgrade.before(), upgrade.level());
+    }
+}

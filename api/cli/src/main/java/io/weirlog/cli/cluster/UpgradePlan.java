@@ -1,0 +1,96 @@
+package io.weirlog.cli.cluster;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.TextTable;
+import io.weirlog.client.Admin;
+import io.weirlog.client.FeatureLevel;
+import io.weirlog.client.FeatureUpgrade;
+import io.weirlog.client.NodeDescription;
+import java.util.List;
+import java.util.OptionalInt;
+
+/// What people have to know before they raise the feature level.
+///
+/// @param possible what an upgrade would do now
+/// @param newer the levels above that of the cluster, the next one first
+record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeDescription> nodes) {
+    /// @param wanted empty: the highest level that all nodes support
+    static UpgradePlan of(Admin admin, OptionalInt wanted) {
+        return new UpgradePlan(admin.upgradeCluster(wanted, true), admin.newerFeatureLevels(), admin.describeNodes());
+    }
+
+    /// The nodes, what the upgrade changes, and which of them hold it up; empty if no node knows a newer level.
+    String text() {
+        int next = possible.before() + 1;
+        if (nodes.stream().noneMatch(node -> node.featureLevelMax() >= next)) {
+            return "";
+        }
+        var text = new StringBuilder(table()).append(System.lineSeparator().repeat(2));
+        int last = Math.max(next, possible.level());
+        for (var level : newer) {
+            if (level.level() <= last) {
+                text.append("Feature level %d changes:%n".formatted(level.level()));
+                level.changes()
+                        .forEach(change -> text.append("- ").append(change).append(System.lineSeparator()));
+            }
+        }
+        text.append("There is no way back: a version that does not support level %d cannot join any more.%n"
+                .formatted(last));
+        behind(next).forEach(node -> text.append(hint(node)).append(System.lineSeparator()));
+        return text.append(System.lineSeparator()).toString();
+    }
+
+    private String table() {
+        var table = new TextTable("NODE", "ROLES", "VERSION", "FEATURE LEVELS");
+        nodes.forEach(node -> table.row(node.node(), roles(node), node.version().orElse("-"), levels(node)));
+        return table.toString();
+    }
+
+    private static String roles(NodeDescription node) {
+        if (node.broker() && node.controller()) {
+            return "broker, controller";
+        }
+        return node.broker() ? "broker" : "controller";
+    }
+
+    private static String levels(NodeDescription node) {
+        if (node.featureLevelMax() == 0) {
+            return "-";
+        }
+        return node.featureLevelMin() == node.featureLevelMax()
+                ? Integer.toString(node.featureLevelMax())
+                : node.featureLevelMin() + " to " + node.featureLevelMax();
+    }
+
+    private List<NodeDescription> behind(int level) {
+        return nodes.stream()
+                .filter(node -> node.featureLevelMax() > 0 && node.featureLevelMax() < level)
+                .toList();
+    }
+
+    private static String hint(NodeDescription node) {
+        return "Node %s holds it up: upgrade it first. If it is gone for good: %s"
+                .formatted(
+                        node.node(),
+                        (node.controller() ? "weirlog controller remove " + node.node() : "")
+                                + (node.controller() && node.broker() ? ", " : "")
+                                + (node.broker() ? "weirlog broker unregister " + node.node() : ""));
+    }
+
+    void addTo(JsonObject json) {
+        json.add("nodes", Json.array(nodes, node -> {
+            var entry = new JsonObject();
+            entry.addProperty("node_id", node.node().value());
+            entry.addProperty("version", node.version().orElse(null));
+            entry.addProperty("feature_level_max", node.featureLevelMax());
+            return entry;
+        }));
+        json.add("newer_levels", Json.array(newer, level -> {
+            var entry = new JsonObject();
+            entry.addProperty("feature_level", level.level());
+            entry.add("changes", Json.strings(level.changes()));
+            return entry;
+        }));
+    }
+}

@@ -1,0 +1,34 @@
+package io.weirlog.cli.conformance;
+
+/// What came of a scenario with a driver.
+public sealed interface ScenarioResult {
+    record Passed() implements ScenarioResult {}
+
+    /// @param why which step, and what was wrong
+    record Failed(String why) implements ScenarioResult {}
+
+    /// The driver says that its client does not offer that.
+    record Unsupported(String why) implements ScenarioResult {}
+
+    /// It was not played.
+    record Skipped(String why) implements ScenarioResult {}
+
+    /// In a table.
+    default String word() {
+        return switch (this) {
+            case Passed _ -> "ok";
+            case Failed _ -> "FAILED";
+            case Unsupported _ -> "unsupported";
+            case Skipped _ -> "skipped";
+        };
+    }
+
+    default String detail() {
+        return switch (this) {
+            case Passed _ -> "";
+            case Failed(var why) -> why;
+            case Unsupported(var why) -> why;
+            case Skipped(var why) -> why;
+        };
+    }
+}

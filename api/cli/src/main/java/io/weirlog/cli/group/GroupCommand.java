@@ -1,0 +1,15 @@
+package io.weirlog.cli.group;
+
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "group",
+        description = "List, describe, seek and delete consumer groups.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            GroupListCommand.class,
+            GroupDescribeCommand.class,
+            GroupSeekCommand.class,
+            GroupDeleteCommand.class
+        })
+public final class GroupCommand {}

@@ -1,0 +1,29 @@
+package io.weirlog.cli.group;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "delete", description = "Delete a group without members, with its committed offsets: asks first.")
+final class GroupDeleteCommand extends ClientCommand {
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Parameters(paramLabel = "NAME", description = "The name of the group.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws CommandFailed {
+        try (var client = bootstrap.client()) {
+            confirmation.require(streams(), "Delete group " + name + " and its committed offsets?", "deleted");
+            client.groups().delete(name);
+            print(() -> "deleted group " + name, () -> Json.object("deleted", name));
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,49 @@
+package io.weirlog.cli.inspect;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.OutputCommand;
+import io.weirlog.metadata.inspect.MetadataFilesException;
+import io.weirlog.metadata.inspect.SoleVoter;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "force-single",
+        description = {
+            "Make a controller the only one, where the majority of them is lost for good.",
+            "What only the others knew is lost. They must never start again with their old metadata folders: they could go on as a second cluster."
+        })
+final class MetadataForceSingleCommand extends OutputCommand {
+    @Parameters(paramLabel = "DIR", description = "The data folder of a controller that is stopped.")
+    private Path directory = Path.of("");
+
+    @Option(names = "--dry-run", description = "Only tell what would be changed.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws IOException, MetadataFilesException {
+        var result = SoleVoter.make(directory, dryRun);
+        print(() -> text(result), () -> json(result));
+        return ExitCode.OK;
+    }
+
+    private String text(SoleVoter.Result result) {
+        return result.former().size() == 1
+                ? "node %s is the only controller already".formatted(result.voter())
+                : "node %s %s the only controller, in place of %s, with the metadata up to entry %d"
+                        .formatted(result.voter(), dryRun ? "would be" : "is", result.former(), result.index());
+    }
+
+    private static JsonObject json(SoleVoter.Result result) {
+        var json = new JsonObject();
+        json.addProperty("controller", result.voter().value());
+        json.add("former_controllers", Json.ids(result.former()));
+        json.addProperty("metadata_index", result.index());
+        return json;
+    }
+}

@@ -1,0 +1,62 @@
+package io.weirlog.cli.inspect;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.OutputCommand;
+import io.weirlog.metadata.inspect.MetadataFilesException;
+import io.weirlog.metadata.inspect.RaftLogRepair;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "repair",
+        description = {
+            "Cut the torn end off the metadata log of a cluster's only controller, after keeping a copy.",
+            "For a node that refuses to start after a loss of power. One controller of several is not repaired: remove it, move its metadata folder away, and add it again."
+        })
+final class MetadataRepairCommand extends OutputCommand {
+    @Parameters(paramLabel = "DIR", description = "The data folder of a node that is stopped.")
+    private Path directory = Path.of("");
+
+    @Option(names = "--dry-run", description = "Only tell what would be cut.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws IOException, MetadataFilesException {
+        var result = RaftLogRepair.repair(directory, dryRun);
+        print(() -> text(result), () -> json(result));
+        return ExitCode.OK;
+    }
+
+    private String text(RaftLogRepair.Result result) {
+        return switch (result) {
+            case RaftLogRepair.Result.Whole() -> "nothing is torn";
+            case RaftLogRepair.Result.Cut(var file, var position, var bytes, var copy) ->
+                "%s %d bytes at %d of %s%s"
+                        .formatted(
+                                dryRun ? "would cut" : "cut",
+                                bytes,
+                                position,
+                                file,
+                                copy.map(kept -> ", a copy is in " + kept).orElse(""));
+        };
+    }
+
+    private static JsonObject json(RaftLogRepair.Result result) {
+        var json = new JsonObject();
+        switch (result) {
+            case RaftLogRepair.Result.Whole() -> json.addProperty("torn", false);
+            case RaftLogRepair.Result.Cut(var file, var position, var bytes, var copy) -> {
+                json.addProperty("torn", true);
+                json.addProperty("file", file.toString());
+                json.addProperty("position", position);
+                json.addProperty("bytes", bytes);
+                copy.ifPresent(kept -> json.addProperty("copy", kept.toString()));
+            }
+        }
+        return json;
+    }
+}

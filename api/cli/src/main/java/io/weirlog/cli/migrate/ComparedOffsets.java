@@ -1,0 +1,86 @@
+package io.weirlog.cli.migrate;
+
+import io.weirlog.client.GroupPosition;
+import io.weirlog.client.Groups;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.v1.ErrorReason;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// How far copies have been compared with their originals. The marks are committed offsets of a group in Weirlog: the
+/// next run can be started anywhere. The note of each offset is the id of the original topic.
+final class ComparedOffsets {
+    static final String GROUP = "weirlog-migrate";
+
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Groups groups;
+    private final Map<PartitionRef, GroupPosition> known;
+
+    private ComparedOffsets(Groups groups, Map<PartitionRef, GroupPosition> known) {
+        this.groups = groups;
+        this.known = known;
+    }
+
+    static ComparedOffsets read(Groups groups) {
+        return new ComparedOffsets(groups, GroupMigration.committed(groups, GROUP));
+    }
+
+    long of(PartitionRef partition) {
+        return Optional.ofNullable(known.get(partition))
+                .map(GroupPosition::nextOffset)
+                .orElse(0L);
+    }
+
+    /// Whether a copy of the partition was begun.
+    boolean has(PartitionRef partition) {
+        return known.containsKey(partition);
+    }
+
+    /// Whether the partition is a copy of an earlier topic of the same name.
+    boolean isOfAnother(PartitionRef partition, String originalId) {
+        return Optional.ofNullable(known.get(partition))
+                .filter(mark -> !mark.note().equals(originalId))
+                .isPresent();
+    }
+
+    /// Notes the id of the original for partitions that have no mark yet.
+    void begin(Iterable<PartitionRef> partitions, String originalId) throws MigrationFailed {
+        var marks = new HashMap<PartitionRef, GroupPosition>();
+        for (var partition : partitions) {
+            if (!has(partition)) {
+                marks.put(partition, new GroupPosition(0, originalId));
+            }
+        }
+        put(marks);
+    }
+
+    void compared(PartitionRef partition, long end, String originalId) throws MigrationFailed {
+        put(Map.of(partition, new GroupPosition(end, originalId)));
+    }
+
+    private void put(Map<PartitionRef, GroupPosition> marks) throws MigrationFailed {
+        var deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
+        var refused = groups.commit(GROUP, marks).values();
+        while (refused.stream().anyMatch(ComparedOffsets::isNotKnownYet) && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+            refused = groups.commit(GROUP, marks).values();
+        }
+        var why = refused.stream().findFirst();
+        if (why.isPresent()) {
+            throw new MigrationFailed(
+                    "its progress cannot be noted: " + why.get().getMessage());
+        }
+    }
+
+    /// The group's coordinator may hear of a new topic a little later than others.
+    private static boolean isNotKnownYet(WeirlogException refused) {
+        return refused.reason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
+                || refused.reason() == ErrorReason.ERROR_REASON_UNKNOWN_PARTITION;
+    }
+}

@@ -1,0 +1,14 @@
+package io.weirlog.cli.migrate;
+
+import java.util.List;
+import java.util.Optional;
+
+/// What a move is going to do with a topic, as far as that is known without reading its records.
+///
+/// @param notes what will differ from Kafka, and what must happen before the last run
+/// @param problem why the topic cannot be moved as the command stands
+public record DryRunResult(TopicPlan plan, List<String> notes, Optional<String> problem) {
+    public DryRunResult {
+        notes = List.copyOf(notes);
+    }
+}

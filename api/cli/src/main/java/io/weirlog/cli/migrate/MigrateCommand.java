@@ -1,0 +1,208 @@
+package io.weirlog.cli.migrate;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Interruption;
+import io.weirlog.cli.support.Progress;
+import io.weirlog.kafka.migrate.KafkaSource;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "migrate",
+        description = {
+            "Move topics from a Kafka cluster: records at their offsets, configs, and the offsets of groups.",
+            "Copies what there is, compares it, and can be run again at any time to go on. Until --finish nobody else"
+                    + " can write to the copies, and Kafka stays in use. Ends with 1 if something was not moved."
+        })
+public final class MigrateCommand extends ClientCommand {
+    private static final String ADDRESSES = "bootstrap.servers";
+
+    @Option(names = "--from", paramLabel = "HOST:PORT,...", description = "Brokers of the Kafka cluster.")
+    private Optional<String> from = Optional.empty();
+
+    @Option(
+            names = "--from-config",
+            paramLabel = "FILE",
+            description = "Properties for Kafka's clients, such as security.protocol and sasl.jaas.config.")
+    private Optional<Path> fromConfig = Optional.empty();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "PATTERN",
+            description = "Only topics whose whole name matches this regular expression; may be repeated.")
+    private List<Pattern> topics = List.of();
+
+    @Option(
+            names = "--group",
+            paramLabel = "PATTERN",
+            description = "With --finish: only groups whose whole name matches this; may be repeated.")
+    private List<Pattern> groups = List.of();
+
+    @Option(
+            names = "--skip-group",
+            paramLabel = "PATTERN",
+            description = "Leave groups behind whose whole name matches this, and open their topics without them; may"
+                    + " be repeated.")
+    private List<Pattern> skippedGroups = List.of();
+
+    @Option(
+            names = {"-r", "--replication-factor"},
+            paramLabel = "N",
+            description = "How many brokers hold each partition; default 3, or as many as there are.")
+    private Optional<Integer> replicationFactor = Optional.empty();
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "A config for the new topics, beside those that they had, such as durability=page-cache;"
+                    + " may be repeated.")
+    private Map<String, String> configs = new TreeMap<>();
+
+    @Option(
+            names = "--dry-run",
+            description = "Show what would be copied, what would differ and what cannot be moved, and end.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--finish",
+            description =
+                    "The last run, once nobody uses the topics in Kafka any more: takes over the offsets of groups,"
+                            + " and opens the topics to writers.")
+    private boolean finish;
+
+    @Option(names = "--no-compare", description = "Do not read the copies back to compare them with the originals.")
+    private boolean noCompare;
+
+    @Override
+    public Integer call() throws CommandFailed, IOException, InterruptedException {
+        var terms = new MigrationOptions(
+                name -> matches(topics, name),
+                name -> matches(groups, name),
+                name -> !skippedGroups.isEmpty() && matches(skippedGroups, name),
+                replicationFactor.map(OptionalInt::of).orElseGet(OptionalInt::empty),
+                Converters.plainConfigs(configs),
+                !noCompare,
+                finish);
+        try (var source = KafkaSource.open(properties());
+                var target = bootstrap.client()) {
+            var migration = new Migration(source, target, terms);
+            var plan = migration.plan();
+            if (plan.isEmpty()) {
+                throw new CommandFailed("the Kafka cluster has no such topic");
+            }
+            if (dryRun) {
+                return tell(migration.forecast(plan));
+            }
+            tellLeftOut(plan);
+            // The process ends as soon as this is closed.
+            try (var interruption = new Interruption(streams().out())) {
+                return tell(run(migration, plan, interruption));
+            }
+        }
+    }
+
+    private static boolean matches(List<Pattern> patterns, String name) {
+        return patterns.isEmpty()
+                || patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches());
+    }
+
+    private Map<String, String> properties() throws IOException, CommandFailed {
+        var properties = new HashMap<String, String>();
+        if (fromConfig.isPresent()) {
+            var file = new Properties();
+            try {
+                file.load(new StringReader(text(fromConfig.get())));
+            } catch (IllegalArgumentException malformedEscape) {
+                throw new CommandFailed(fromConfig.get()
+                        + " has a backslash before a u that begins no Unicode escape: write two backslashes");
+            }
+            file.stringPropertyNames().forEach(name -> properties.put(name, file.getProperty(name)));
+        }
+        from.ifPresent(addresses -> properties.put(ADDRESSES, addresses));
+        if (!properties.containsKey(ADDRESSES)) {
+            throw usageError("name the Kafka cluster: --from host:port");
+        }
+        return properties;
+    }
+
+    /// Latin-1 is the encoding of properties files, but many are written in UTF-8.
+    private static String text(Path file) throws IOException {
+        var bytes = Files.readAllBytes(file);
+        try {
+            var text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            return text.startsWith("\ufeff") ? text.substring(1) : text;
+        } catch (CharacterCodingException notUtf8) {
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    private MigrationResult run(Migration migration, List<TopicPlan> plan, Interruption interruption)
+            throws InterruptedException {
+        var done = new AtomicLong();
+        try (var progress = Progress.ofRecords(streams(), "moving", migration.work(plan))) {
+            return migration.run(plan, new ProgressListener() {
+                @Override
+                public void advanced(long offsets) {
+                    progress.at(done.addAndGet(offsets));
+                }
+
+                @Override
+                public boolean isStopped() {
+                    return interruption.isRequested();
+                }
+            });
+        }
+    }
+
+    private void tellLeftOut(List<TopicPlan> plan) {
+        for (var topic : plan) {
+            if (topic.copy() instanceof TopicPlan.Copy.Missing
+                    && !topic.topic().leftOut().isEmpty()) {
+                streams()
+                        .report(topic.name() + ": configs that Weirlog does not have: "
+                                + String.join(", ", topic.topic().leftOut()));
+            }
+        }
+    }
+
+    private int tell(MigrationResult outcome) {
+        print(() -> MigrateOutput.table(outcome, finish), () -> MigrateOutput.json(outcome));
+        outcome.topics().forEach(topic -> remark("topic " + topic.name(), topic.notes(), topic.problem()));
+        outcome.groups().forEach(group -> remark("group " + group.name(), List.of(), group.problem()));
+        return outcome.isComplete() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private int tell(List<DryRunResult> forecasts) {
+        print(() -> MigrateOutput.table(forecasts), () -> MigrateOutput.json(forecasts));
+        forecasts.forEach(topic -> remark("topic " + topic.plan().name(), topic.notes(), topic.problem()));
+        return forecasts.stream().allMatch(topic -> topic.problem().isEmpty()) ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private void remark(String what, List<String> notes, Optional<String> problem) {
+        Stream.concat(notes.stream().map(note -> "note: " + note), problem.stream())
+                .forEach(text -> streams().report(what + ": " + text));
+    }
+}

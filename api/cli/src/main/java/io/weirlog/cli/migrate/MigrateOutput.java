@@ -1,0 +1,112 @@
+package io.weirlog.cli.migrate;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.cli.support.TextTable;
+import java.util.List;
+
+/// The tables and the JSON of `weirlog migrate`.
+final class MigrateOutput {
+    private static final String AGAIN = "Next: run the same command again to copy what is written meanwhile. To move"
+            + " over, stop the programs that use these topics in Kafka, and run it with --finish.";
+    private static final String MOVED = "Next: give your programs the address of Weirlog's kafka.port as"
+            + " bootstrap.servers, and start them. Groups go on where they were.";
+    private static final String NEVER =
+            "Not moved: users, ACLs, quotas, broker configs, share groups, and the state of producers.";
+
+    private MigrateOutput() {}
+
+    static String table(List<DryRunResult> forecasts) {
+        var table = new TextTable("TOPIC", "PARTITIONS", "OFFSETS TO COPY", "IN WEIRLOG", "CONFIGS LEFT OUT");
+        forecasts.stream()
+                .map(DryRunResult::plan)
+                .forEach(topic -> table.row(
+                        topic.name(),
+                        topic.topic().partitions(),
+                        Quantities.number(topic.toCopy()),
+                        words(topic.copy()),
+                        String.join(", ", topic.topic().leftOut())));
+        return table + System.lineSeparator() + System.lineSeparator() + NEVER;
+    }
+
+    private static String words(TopicPlan.Copy copy) {
+        return switch (copy) {
+            case TopicPlan.Copy.Missing _ -> "not there yet";
+            case TopicPlan.Copy.Begun _ -> "a copy, not finished";
+            case TopicPlan.Copy.Open(var moved) -> moved ? "moved" : "another topic of that name";
+            case TopicPlan.Copy.Unknown(var why) -> "unknown: " + why;
+        };
+    }
+
+    static JsonArray json(List<DryRunResult> forecasts) {
+        return Json.array(forecasts, forecast -> {
+            var topic = forecast.plan();
+            var json = new JsonObject();
+            json.addProperty("topic", topic.name());
+            json.addProperty("partitions", topic.topic().partitions());
+            json.addProperty("offsets_to_copy", topic.toCopy());
+            json.addProperty("in_weirlog", words(topic.copy()));
+            json.add("configs_left_out", Json.strings(topic.topic().leftOut()));
+            json.add("notes", Json.strings(forecast.notes()));
+            json.addProperty("problem", forecast.problem().orElse(""));
+            return json;
+        });
+    }
+
+    static String table(MigrationResult outcome, boolean finish) {
+        var table = new TextTable("TOPIC", "PARTITIONS", "OFFSETS COPIED", "RECORDS COMPARED", "STATE");
+        outcome.topics()
+                .forEach(topic -> table.row(
+                        topic.name(),
+                        topic.partitions(),
+                        Quantities.number(topic.copied()),
+                        Quantities.number(topic.compared()),
+                        word(topic.state())));
+        var text = new StringBuilder(table.toString());
+        if (!outcome.groups().isEmpty()) {
+            var groupTable = new TextTable("GROUP", "PARTITIONS MOVED");
+            outcome.groups().forEach(group -> groupTable.row(group.name(), group.partitions()));
+            text.append(System.lineSeparator()).append(System.lineSeparator()).append(groupTable);
+        }
+        return outcome.isComplete()
+                ? text + System.lineSeparator() + System.lineSeparator() + (finish ? MOVED : AGAIN)
+                : text.toString();
+    }
+
+    private static String word(MigrationResult.State state) {
+        return switch (state) {
+            case COPIED -> "copied";
+            case OPEN -> "moved";
+            case FAILED -> "not moved";
+        };
+    }
+
+    static JsonObject json(MigrationResult outcome) {
+        var topics = new JsonArray();
+        for (var topic : outcome.topics()) {
+            var json = new JsonObject();
+            json.addProperty("topic", topic.name());
+            json.addProperty("partitions", topic.partitions());
+            json.addProperty("offsets_copied", topic.copied());
+            json.addProperty("records_compared", topic.compared());
+            json.addProperty("state", word(topic.state()));
+            json.addProperty("problem", topic.problem().orElse(""));
+            json.add("notes", Json.strings(topic.notes()));
+            topics.add(json);
+        }
+        var groups = new JsonArray();
+        for (var group : outcome.groups()) {
+            var json = new JsonObject();
+            json.addProperty("group", group.name());
+            json.addProperty("partitions_moved", group.partitions());
+            json.addProperty("problem", group.problem().orElse(""));
+            groups.add(json);
+        }
+        var json = new JsonObject();
+        json.add("topics", topics);
+        json.add("groups", groups);
+        return json;
+    }
+}

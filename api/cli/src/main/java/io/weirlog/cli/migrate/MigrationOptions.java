@@ -1,0 +1,27 @@
+package io.weirlog.cli.migrate;
+
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+
+/// What is to be moved, and how.
+///
+/// @param topics by name
+/// @param groups by name
+/// @param skippedGroups by name: they are not moved, and keep no topic closed
+/// @param replicationFactor of new topics; empty: the cluster's default
+/// @param configs for new topics, beside those that they had
+/// @param compares whether copies are read back and compared with the originals
+/// @param finishes whether this is the last run: groups are moved, and topics opened to writers
+public record MigrationOptions(
+        Predicate<String> topics,
+        Predicate<String> groups,
+        Predicate<String> skippedGroups,
+        OptionalInt replicationFactor,
+        Map<String, String> configs,
+        boolean compares,
+        boolean finishes) {
+    public MigrationOptions {
+        configs = Map.copyOf(configs);
+    }
+}

@@ -1,0 +1,10 @@
+package io.weirlog.cli.migrate;
+
+/// Sees how a move goes, from several threads.
+public interface ProgressListener {
+    /// So many offsets more were copied, or compared.
+    void advanced(long offsets);
+
+    /// Whether the move is to come to its end: the next one goes on from there.
+    boolean isStopped();
+}

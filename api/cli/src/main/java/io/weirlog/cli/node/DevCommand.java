@@ -1,0 +1,155 @@
+package io.weirlog.cli.node;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ConfigKey;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ConfigResult;
+import io.weirlog.server.config.ConfigSources.Flag;
+import io.weirlog.server.config.NodeConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "dev", description = "Run a whole cluster in one process, for this machine only, until Ctrl-C.")
+public final class DevCommand extends NodeCommand {
+    /// One node talks to nobody, so its other ports must not get in the way of anything.
+    private static final Map<String, String> DEFAULTS = Map.of(
+            ConfigKeys.CLIENT_HOST.name(), "127.0.0.1",
+            ConfigKeys.INTERNAL_PORT.name(), "0",
+            ConfigKeys.RAFT_PORT.name(), "0",
+            // Nobody reaches it but from this machine.
+            ConfigKeys.HTTP_RECORDS_ENABLE.name(), "true");
+
+    /// As tutorials for Kafka expect it.
+    private static final Map<String, String> FOR_KAFKA = Map.of(
+            ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true",
+            ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0");
+
+    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes: 1, 3 or 5; default 1.")
+    private int nodes = 1;
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "Where the data are; default ./weirlog-data.")
+    private Optional<String> dataDir = Optional.empty();
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "The port for clients; default 7171, 0 for any free one.")
+    private Optional<String> port = Optional.empty();
+
+    @Option(
+            names = "--kafka",
+            paramLabel = "PORT",
+            arity = "0..1",
+            fallbackValue = "9092",
+            description =
+                    "Serve Kafka's clients too, at this port; default 9092, 0 for any free one. Further nodes take"
+                            + " the next free ports. Topics that these clients look for are created.")
+    private Optional<String> kafka = Optional.empty();
+
+    @Override
+    public Integer call() throws NodeStartException, CommandFailed {
+        if (nodes != 1 && nodes != 3 && nodes != 5) {
+            throw usageError("--nodes: 1, 3 or 5, not " + nodes);
+        }
+        var flags = new ArrayList<Flag>();
+        boolean anyPort = port.filter("0"::equals).isPresent();
+        dataDir.ifPresent(given -> flags.add(new Flag(ConfigKeys.DATA_DIR.name(), given, "--data-dir")));
+        port.ifPresent(given -> flags.add(new Flag(ConfigKeys.CLIENT_PORT.name(), given, "--port")));
+        kafka.ifPresent(given -> flags.add(new Flag(ConfigKeys.KAFKA_PORT.name(), given, "--kafka")));
+        var defaults = new HashMap<>(DEFAULTS);
+        if (kafka.isPresent()) {
+            defaults.putAll(FOR_KAFKA);
+        }
+        if (anyPort) {
+            defaults.put(ConfigKeys.HTTP_PORT.name(), "0"); // Who takes any port has no use for a fixed one either.
+        }
+        var result = options.load(defaults, List.copyOf(flags));
+        if (result instanceof ConfigResult.Valid(var config, var _) && !isForThisMachineOnly(config)) {
+            defaults.remove(ConfigKeys.HTTP_RECORDS_ENABLE.name());
+            result = options.load(defaults, List.copyOf(flags));
+        }
+        return switch (result) {
+            case ConfigResult.Valid(var config, var _)
+            when nodes > 1 && !options.printConfig() -> runSeveral(config, defaults, flags);
+            case ConfigResult.Valid _, ConfigResult.Invalid _ -> run(result);
+        };
+    }
+
+    /// With the console's address, and a command to try the port for Kafka's clients if it was asked for.
+    @Override
+    String greeting(RunningNodes nodes) {
+        var ready = super.greeting(nodes)
+                + nodes.consoleAddress().map("%nconsole %s"::formatted).orElse("");
+        var addresses = nodes.kafkaAddresses();
+        return kafka.isEmpty() || addresses.isEmpty()
+                ? ready
+                : "%s%nkafka %s%n  kcat -b %s -L"
+                        .formatted(ready, addresses, addresses.split(",", 2)[0]);
+    }
+
+    private static boolean isForThisMachineOnly(NodeConfig config) {
+        var host = config.network().clientHost();
+        return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
+    }
+
+    private int runSeveral(NodeConfig base, Map<String, String> defaults, List<Flag> ownFlags)
+            throws NodeStartException, CommandFailed {
+        var cluster = DevCluster.open(base.dataDir(), nodes, base.network().clientPort());
+        List<NodeConfig> configs = new ArrayList<>();
+        var kafkaPort =
+                base.network().kafka().map(own -> OptionalInt.of(own.port())).orElseGet(OptionalInt::empty);
+        Set<Integer> taken = new HashSet<>(cluster.allPorts());
+        for (int number = 1; number <= nodes; number++) {
+            var ports = cluster.ports().get(number - 1);
+            var flags = new ArrayList<>(ownFlags);
+            flags.add(flag(ConfigKeys.NODE_ID, number));
+            flags.add(flag(ConfigKeys.CLUSTER_ID, cluster.clusterId()));
+            flags.add(flag(ConfigKeys.DATA_DIR, cluster.folder().resolve("node-" + number)));
+            flags.add(flag(ConfigKeys.CLIENT_PORT, ports.client()));
+            flags.add(flag(ConfigKeys.INTERNAL_PORT, ports.internal()));
+            flags.add(flag(ConfigKeys.RAFT_PORT, ports.raft()));
+            flags.add(flag(ConfigKeys.CONTROLLER_QUORUM, cluster.quorum()));
+            flags.add(port(ConfigKeys.HTTP_PORT, base.network().httpPort(), number, taken));
+            flags.add(port(ConfigKeys.KAFKA_PORT, kafkaPort, number, taken));
+            flags.add(flag(ConfigKeys.KAFKA_EXTERNAL_PORT, "off"));
+            switch (options.load(defaults, flags)) {
+                case ConfigResult.Valid(var config, var _) -> configs.add(config);
+                case ConfigResult.Invalid invalid -> {
+                    return refused(invalid);
+                }
+            }
+        }
+        return serve(configs);
+    }
+
+    /// The first node has the port that was asked for, the others the next free ones.
+    private static Flag port(ConfigKey<OptionalInt> key, OptionalInt first, int node, Set<Integer> taken)
+            throws NodeStartException {
+        if (first.isEmpty()) {
+            return flag(key, "off");
+        }
+        if (first.getAsInt() == 0 || node == 1) {
+            taken.add(first.getAsInt());
+            return flag(key, first.getAsInt());
+        }
+        try {
+            return flag(key, DevCluster.free(first.getAsInt(), taken));
+        } catch (IOException e) {
+            throw new NodeStartException("no port is left for " + key.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Flag flag(ConfigKey<?> key, Object value) {
+        return new Flag(key.name(), value.toString(), "--nodes");
+    }
+}

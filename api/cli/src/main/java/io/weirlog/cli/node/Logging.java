@@ -1,0 +1,124 @@
+package io.weirlog.cli.node;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.joran.spi.ConsoleTarget;
+import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
+import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
+import ch.qos.logback.core.util.FileSize;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.server.config.LoggingFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.OptionalInt;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/// Sends all logs to logback, which `logback.xml` tells to be quiet.
+public final class Logging {
+    private static final String TRAIL = "io.weirlog.trail";
+    private static final int TRAIL_FILES_MAX = 9;
+    private static final long TRAIL_FILE_BYTES_MAX = 100L << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.class);
+
+    private Logging() {}
+
+    /// gRPC logs to the JDK's own loggers; those below warnings are not even asked for.
+    public static void install() {
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+    }
+
+    /// For a process that is a node: what happens in it is all that its operator has to go by.
+    ///
+    /// @param node its number, if it is the only one of the process
+    static void ofNode(LoggingFormat format, OptionalInt node) {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            // Who gives logback a file of their own has chosen there.
+            boolean chosenElsewhere = System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null;
+            if (format == LoggingFormat.JSON && !chosenElsewhere) {
+                toJson(context, node);
+            }
+            if (!chosenElsewhere) {
+                decouple(context);
+            }
+            context.getLogger("io.weirlog").setLevel(Level.INFO);
+            context.getLogger("io.grpc").setLevel(Level.WARN);
+        }
+    }
+
+    private static void decouple(LoggerContext context) {
+        context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().forEachRemaining(appender -> {
+            if (appender instanceof ConsoleAppender<?> console
+                    && !(console.getOutputStream() instanceof AsyncLogOutput)) {
+                var output = new AsyncLogOutput(console.getOutputStream());
+                console.setOutputStream(output);
+                Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(output::drain));
+            }
+        });
+    }
+
+    /// Changes and refusals go to a file of their own, which is bounded: once it is full it becomes `FILE.1.gz`, and
+    /// the oldest of these goes.
+    static void trail(Path file) throws CommandFailed {
+        if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
+            return;
+        }
+        try (var _ = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            // It can be written: logback would say so to nobody.
+        } catch (IOException e) {
+            throw new CommandFailed("cannot write " + file + " (auth.trail.file): " + e, e);
+        }
+        var encoder = new PatternLayoutEncoder();
+        encoder.setContext(context);
+        encoder.setPattern("%msg%n");
+        encoder.start();
+        var appender = new AuditLogAppender();
+        appender.setContext(context);
+        appender.setName("TRAIL");
+        appender.setFile(file.toString());
+        appender.setEncoder(encoder);
+        var names = new FixedWindowRollingPolicy();
+        names.setContext(context);
+        names.setParent(appender);
+        names.setFileNamePattern(file + ".%i.gz");
+        names.setMinIndex(1);
+        names.setMaxIndex(TRAIL_FILES_MAX);
+        names.start();
+        var size = new SizeBasedTriggeringPolicy<ILoggingEvent>();
+        size.setMaxFileSize(new FileSize(TRAIL_FILE_BYTES_MAX));
+        size.setContext(context);
+        size.start();
+        appender.setRollingPolicy(names);
+        appender.setTriggeringPolicy(size);
+        appender.start();
+        var trail = context.getLogger(TRAIL);
+        trail.setAdditive(false);
+        trail.addAppender(appender);
+    }
+
+    /// On standard output and nowhere else, also what would end a thread with a stack trace on standard error.
+    private static void toJson(LoggerContext context, OptionalInt node) {
+        var encoder = new JsonLogEncoder(node);
+        encoder.setContext(context);
+        encoder.start();
+        var appender = new ConsoleAppender<ILoggingEvent>();
+        appender.setContext(context);
+        appender.setName("JSON");
+        appender.setTarget(ConsoleTarget.SystemOut.getName());
+        appender.setEncoder(encoder);
+        appender.start();
+        var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.detachAndStopAllAppenders();
+        root.addAppender(appender);
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, failure) -> LOG.error("thread {} ended", thread.getName(), failure));
+    }
+}

@@ -1,0 +1,112 @@
+package io.weirlog.cli.node;
+
+import io.weirlog.cli.support.BaseCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.TextTable;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ConfigKey;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ConfigResult;
+import io.weirlog.server.config.ConfigResult.Setting;
+import io.weirlog.server.config.NodeConfig;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+
+/// The common part of `dev` and `server`: runs nodes in the foreground until the process is stopped.
+abstract class NodeCommand extends BaseCommand {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
+
+    @Mixin
+    final NodeOptions options = new NodeOptions();
+
+    /// The text to print once the nodes serve, unless the log is JSON.
+    String greeting(RunningNodes nodes) {
+        return "ready " + nodes.addresses();
+    }
+
+    /// Runs the node, or shows its configuration, or what is wrong with that.
+    int run(ConfigResult result) throws NodeStartException, CommandFailed {
+        return switch (result) {
+            case ConfigResult.Invalid invalid -> refused(invalid);
+            case ConfigResult.Valid valid
+            when options.printConfig() -> {
+                streams().out().println(table(valid.settings()));
+                yield ExitCode.OK;
+            }
+            case ConfigResult.Valid valid -> serve(List.of(valid.config()));
+        };
+    }
+
+    /// Says what is wrong with a configuration.
+    int refused(ConfigResult.Invalid invalid) {
+        invalid.problems().forEach(problem -> streams().report(problem.toString()));
+        return ExitCode.USAGE;
+    }
+
+    /// Runs nodes in this process.
+    int serve(List<NodeConfig> configs) throws NodeStartException, CommandFailed {
+        var first = configs.getFirst();
+        Logging.ofNode(
+                first.loggingFormat(),
+                configs.size() == 1 ? OptionalInt.of(first.nodeId().value()) : OptionalInt.empty());
+        var trail = first.network().auth().trailFile();
+        if (trail.isPresent()) {
+            Logging.trail(trail.get());
+        }
+        return switch (first.loggingFormat()) {
+            case TEXT -> serveUntilFailure(configs, nodes -> streams().out().println(greeting(nodes)));
+            case JSON -> serveInJson(configs);
+        };
+    }
+
+    /// Who reads JSON reads nothing else: the node logs that it is ready, and its end is an event too.
+    private int serveInJson(List<NodeConfig> configs) {
+        try {
+            return serveUntilFailure(configs, _ -> {});
+        } catch (NodeStartException | CommandFailed | RuntimeException e) {
+            LOG.error("{}", ErrorLines.describe(e), e);
+            return ErrorLines.exitCode(e);
+        }
+    }
+
+    private int serveUntilFailure(List<NodeConfig> configs, Consumer<RunningNodes> ready)
+            throws NodeStartException, CommandFailed {
+        try (var nodes = RunningNodes.start(configs)) {
+            // Ctrl-C and SIGTERM run this hook; the nodes themselves bound how long their close takes.
+            Runtime.getRuntime()
+                    .addShutdownHook(Thread.ofPlatform().name("weirlog-stop").unstarted(nodes::close));
+            ready.accept(nodes);
+            streams().out().flush();
+            // Nothing else ends this wait: it is what the command is for.
+            var cause = nodes.failure().join();
+            throw new CommandFailed("the node cannot go on: " + ErrorLines.describe(cause), cause);
+        }
+    }
+
+    /// Every key in the order of the table, also those without a value, then the topic defaults.
+    private static String table(List<Setting> settings) {
+        var byKey = settings.stream().collect(Collectors.toMap(Setting::key, Function.identity()));
+        var table = new TextTable("KEY", "VALUE", "FROM");
+        for (ConfigKey<?> key : ConfigKeys.ALL) {
+            var setting = byKey.remove(key.name());
+            if (setting == null) {
+                table.row(key.name(), "-", "not set");
+            } else {
+                table.row(key.name(), setting.value(), setting.origin());
+            }
+        }
+        byKey.values().stream()
+                .sorted(Comparator.comparing(Setting::key))
+                .forEach(setting -> table.row(setting.key(), setting.value(), setting.origin()));
+        return table.toString();
+    }
+}

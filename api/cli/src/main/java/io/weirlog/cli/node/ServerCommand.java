@@ -1,0 +1,41 @@
+package io.weirlog.cli.node;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ConfigKey;
+import io.weirlog.server.config.ConfigKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+@Command(name = "server", description = "Run a node of a cluster until the process is ended.")
+public final class ServerCommand extends NodeCommand {
+    @Override
+    public Integer call() throws NodeStartException, CommandFailed {
+        return run(options.load(Map.of(), List.of()));
+    }
+
+    /// Returns this command with the configuration keys at the end of its help.
+    public static CommandLine withConfigKeys() {
+        var server = new CommandLine(new ServerCommand());
+        server.getCommandSpec()
+                .usageMessage()
+                .footerHeading("%nKeys of the configuration (data.dir is WEIRLOG_DATA_DIR in the environment):%n")
+                .footer(Stream.concat(
+                                ConfigKeys.ALL.stream().map(ServerCommand::describe),
+                                Stream.of("  " + ConfigKeys.TOPIC_DEFAULTS_PREFIX
+                                        + "CONFIG%n      What topics have that are"
+                                        + " created without this config, such as " + ConfigKeys.TOPIC_DEFAULTS_PREFIX
+                                        + "retention.ms."))
+                        .toArray(String[]::new));
+        return server;
+    }
+
+    private static String describe(ConfigKey<?> key) {
+        var byDefault = key.defaultText().map(text -> ", default " + text).orElse("");
+        return "  " + key.name() + byDefault + "%n      " + key.doc() + " It is "
+                + key.type().range() + ".";
+    }
+}

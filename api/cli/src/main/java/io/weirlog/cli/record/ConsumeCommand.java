@@ -1,0 +1,239 @@
+package io.weirlog.cli.record;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.TopicCheck;
+import io.weirlog.client.Consumer;
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.Isolation;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "consume", description = "Print the records of topics.")
+public final class ConsumeCommand extends ClientCommand {
+    /// How long one poll waits when there is no end. Markers end no poll, and a group commits past them after one.
+    private static final Duration FOLLOW_POLL = Duration.ofSeconds(1);
+
+    @Mixin
+    private final GroupFlags group = new GroupFlags();
+
+    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topics to read.")
+    private List<String> topics = List.of();
+
+    @Option(
+            names = "--from",
+            paramLabel = "earliest|latest|OFFSET|TIME",
+            description = "Where to begin; default earliest. A time is as in 2026-01-31T12:00:00Z.")
+    private StartAt from = StartAt.earliest();
+
+    @Option(
+            names = "--last",
+            paramLabel = "N",
+            description = "Begins N records before the end of each partition, in place of --from.")
+    private Optional<Long> last = Optional.empty();
+
+    @Option(names = "--max-records", paramLabel = "N", description = "How many records to print at most.")
+    private Optional<Long> maxRecords = Optional.empty();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "Ends once it has everything and so long nothing more came; default 5s.")
+    private Duration timeout = Duration.ofSeconds(5);
+
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Never ends by itself.")
+    private boolean follow;
+
+    @Option(names = "--partition", paramLabel = "N", description = "The one partition to read; default: all.")
+    private Optional<Integer> partition = Optional.empty();
+
+    @Option(
+            names = "--print",
+            paramLabel = "FIELD,...",
+            split = ",",
+            defaultValue = "value",
+            description = "What to print of a record, with tabs between: ${COMPLETION-CANDIDATES}; default value.")
+    private List<RecordPrinter.Field> fields = List.of();
+
+    @Option(
+            names = "--format",
+            paramLabel = "text|hex|csv",
+            defaultValue = "text",
+            description = {
+                "How keys, values and headers look: as they are, in hexadecimal, or as CSV with a heading; default text."
+                        + " A terminal gets no control characters."
+            })
+    private RecordPrinter.BytesForm form = RecordPrinter.BytesForm.TEXT;
+
+    @Option(
+            names = "--null",
+            paramLabel = "TEXT",
+            defaultValue = "",
+            description = "With --format text or hex: what a record without a key or value has there; default nothing.")
+    private String missing = "";
+
+    @Option(
+            names = "--rack",
+            paramLabel = "RACK",
+            description = "Where you are: read from a follower in this broker.rack where one is in sync.")
+    private String rack = "";
+
+    @Option(
+            names = "--isolation",
+            paramLabel = "LEVEL",
+            description = "read_committed leaves out aborted transactions and stops at the first open one; default"
+                    + " read_uncommitted, all records.")
+    private Isolation isolation = Isolation.READ_UNCOMMITTED;
+
+    /// What is done with records beside printing them.
+    private interface Follower {
+        void printed(ConsumerRecord record);
+
+        /// All of that has got through.
+        ///
+        /// @param whole whether everything was printed that the consumer has returned
+        void flushed(boolean whole);
+    }
+
+    private static final Follower NOBODY = new Follower() {
+        @Override
+        public void printed(ConsumerRecord record) {}
+
+        @Override
+        public void flushed(boolean whole) {}
+    };
+
+    @Override
+    public Integer call() throws CommandFailed {
+        check();
+        try (var client = bootstrap.client()) {
+            for (var topic : topics) {
+                TopicCheck.require(client, topic, partition);
+            }
+            if (group.name().isPresent()) {
+                consumeInGroup(client, group.name().get());
+            } else {
+                var options = last.isPresent() ? lastOptions(client, last.get()) : options();
+                try (var consumer = client.consumer(options)) {
+                    print(consumer, NOBODY);
+                }
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    private void check() {
+        require(!topics.isEmpty() || group.hasPattern(), "name a topic to read");
+        require(partition.isEmpty() || topics.size() == 1, "--partition needs one topic");
+        require(last.orElse(0L) >= 0, "--last must not be negative");
+        require(last.isEmpty() || group.name().isEmpty(), "--last is not for groups: see weirlog group seek");
+        require(maxRecords.orElse(0L) >= 0, "--max-records must not be negative");
+        if (group.name().isPresent()) {
+            require(
+                    partition.isEmpty() && !(from instanceof StartAt.AtOffset),
+                    "--partition and --from with an offset are not for groups: see weirlog group seek");
+        } else {
+            require(!group.isChosen(), "--topic-pattern, --instance-id, --assignor and --no-commit need a --group");
+        }
+    }
+
+    private void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw usageError(otherwise);
+        }
+    }
+
+    private ConsumerOptions.Builder reader() {
+        return ConsumerOptions.builder().rack(rack).isolation(isolation);
+    }
+
+    private ConsumerOptions options() {
+        var options = reader().start(from);
+        for (var topic : topics) {
+            partition.ifPresentOrElse(number -> options.partition(topic, number), () -> options.topic(topic));
+        }
+        return options.build();
+    }
+
+    private ConsumerOptions lastOptions(WeirlogClient client, long count) throws CommandFailed {
+        var partitions = topics.stream()
+                .flatMap(topic -> client.admin().describeTopic(topic).partitions().stream()
+                        .map(described -> new PartitionRef(topic, described.partition())))
+                .filter(one -> partition.isEmpty() || partition.get() == one.partition())
+                .toList();
+        var options = reader();
+        LastRecords.starts(client, this::reader, partitions, count)
+                .forEach((one, start) -> options.partition(one.topic(), one.partition(), StartAt.offset(start)));
+        return options.build();
+    }
+
+    private void consumeInGroup(WeirlogClient client, String name) throws CommandFailed {
+        var printed = new PrintedOffsets();
+        var options = group.options(name, topics, from).rack(rack).isolation(isolation);
+        if (group.commits()) {
+            options.listener(printed);
+        }
+        try (var consumer = client.groupConsumer(options.build())) {
+            print(consumer, new Follower() {
+                @Override
+                public void printed(ConsumerRecord record) {
+                    printed.printed(record);
+                }
+
+                @Override
+                public void flushed(boolean whole) {
+                    printed.flushed();
+                    if (whole) {
+                        printed.reached(consumer);
+                    }
+                    if (group.commits()) {
+                        printed.commit(consumer);
+                    }
+                }
+            });
+        }
+    }
+
+    private void print(Consumer consumer, Follower follower) throws CommandFailed {
+        var printer = new RecordPrinter(streams(), output, fields, form, missing);
+        long left = maxRecords.orElse(Long.MAX_VALUE);
+        var idle = new IdleTimeout(timeout, System.nanoTime());
+        while (left > 0) {
+            var records = consumer.poll(follow ? FOLLOW_POLL : idle.step());
+            if (records.isEmpty() && !follow && idle.isOver(consumer.caughtUp(), System.nanoTime())) {
+                var unread = IdleTimeout.unread(consumer.assignment(), consumer::caughtUp);
+                if (unread.isPresent()) {
+                    throw new CommandFailed(unread.get());
+                }
+                break;
+            }
+            for (var record : records.subList(0, (int) Math.min(left, records.size()))) {
+                printer.print(record);
+                follower.printed(record);
+            }
+            var whole = left >= records.size();
+            left -= Math.min(left, records.size());
+            // Flushes, and tells that nobody reads any more, as in `consume orders | head`.
+            if (streams().out().checkError()) {
+                break;
+            }
+            follower.flushed(whole);
+            if (!records.isEmpty()) {
+                // Only now: whoever reads the output may have taken long.
+                idle = new IdleTimeout(timeout, System.nanoTime());
+            }
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.weirlog.cli.record;
+
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.PartitionRef;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// When a reader that has nothing more to print ends: so long after it has reached the end. One that does not get
+/// there, since it has no partitions or they cannot be read, gets some time more.
+final class IdleTimeout {
+    private static final Duration STEP_MIN = Duration.ofMillis(10);
+    private static final Duration STEP_MAX = Duration.ofMillis(100);
+    /// How long a broker may take for its first answer.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final int NAMED_MAX = 5;
+
+    private final Duration timeout;
+    private final long sinceNanos;
+    private OptionalLong endNanos = OptionalLong.empty();
+
+    /// @param sinceNanos when there was a record last, or reading began
+    IdleTimeout(Duration timeout, long sinceNanos) {
+        this.timeout = timeout;
+        this.sinceNanos = sinceNanos;
+    }
+
+    /// How long to wait for records before this is asked again.
+    Duration step() {
+        return Collections.max(List.of(STEP_MIN, Collections.min(List.of(STEP_MAX, timeout))));
+    }
+
+    /// What to say of partitions that may have more than was read; empty if none has.
+    static Optional<String> unread(Collection<PartitionRef> partitions, Predicate<PartitionRef> atEnd) {
+        var unread = partitions.stream()
+                .filter(atEnd.negate())
+                .map(PartitionRef::toString)
+                .sorted()
+                .toList();
+        return unread.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Quantities.count(unread.size(), "partition") + " may have more, but nothing came from "
+                        + unread.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                        + (unread.size() > NAMED_MAX ? ", ..." : ""));
+    }
+
+    /// @param atEnd whether everything that is there was read
+    boolean isOver(boolean atEnd, long nowNanos) {
+        if (!atEnd) {
+            endNanos = OptionalLong.empty();
+            return nowNanos - sinceNanos >= Math.max(timeout.toNanos(), ANSWER_MAX.toNanos());
+        }
+        if (endNanos.isEmpty()) {
+            endNanos = OptionalLong.of(nowNanos);
+        }
+        return nowNanos - endNanos.getAsLong() >= timeout.toNanos() - step().toNanos();
+    }
+}

@@ -1,0 +1,172 @@
+package io.weirlog.cli.record;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Json;
+import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.ProducerRecord;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Records as JSON objects:
+///
+/// ```
+/// {"topic":"orders","partition":0,"offset":7,"timestamp":"2026-01-31T12:00:00Z",
+///  "key":"ann","value":"two books","headers":[{"key":"source","value":"shop"}]}
+/// ```
+/// Bytes that are no UTF-8 go under the name with `_base64`. What a broker serves over HTTP has `{"base64": "…"}`
+/// in place of text there, which is understood as well.
+final class JsonRecords {
+    private static final String BASE64 = "_base64";
+    private static final String HTTP_BASE64 = "base64";
+    private static final Pattern COLUMN = Pattern.compile("column (\\d+)");
+    private static final Set<String> FIELDS = Set.of(
+            "topic", "partition", "offset", "timestamp", "key", "key_base64", "value", "value_base64", "headers");
+
+    private JsonRecords() {}
+
+    static JsonObject of(ConsumerRecord record) {
+        var json = new JsonObject();
+        json.addProperty("topic", record.topic());
+        json.addProperty("partition", record.partition());
+        json.addProperty("offset", record.offset());
+        record.timestampMillis()
+                .ifPresent(millis -> json.addProperty(
+                        "timestamp", Instant.ofEpochMilli(millis).toString()));
+        addBytes(json, "key", record.key());
+        addBytes(json, "value", record.value());
+        json.add("headers", Json.array(record.headers(), header -> {
+            var entry = new JsonObject();
+            entry.addProperty("key", header.key());
+            addBytes(entry, "value", header.value());
+            return entry;
+        }));
+        return json;
+    }
+
+    private static void addBytes(JsonObject json, String name, byte @Nullable [] bytes) {
+        if (bytes == null) {
+            json.add(name, JsonNull.INSTANCE);
+            return;
+        }
+        try {
+            json.addProperty(
+                    name,
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(bytes))
+                            .toString());
+        } catch (CharacterCodingException binary) {
+            json.addProperty(name + BASE64, Base64.getEncoder().encodeToString(bytes));
+        }
+    }
+
+    /// A record for a topic. A key or value that is neither text nor null is taken as its JSON.
+    ///
+    /// @param keepPartition whether its partition counts; topic and offset do not
+    /// @throws IllegalArgumentException if it is none
+    static ProducerRecord parse(String topic, byte[] line, boolean keepPartition) {
+        var element = element(line);
+        if (!element.isJsonObject()) {
+            throw new IllegalArgumentException("is no JSON object: each line has to be one");
+        }
+        var json = element.getAsJsonObject();
+        for (var name : json.keySet()) {
+            if (!FIELDS.contains(name)) {
+                throw new IllegalArgumentException("has a field '" + name + "' that records do not have");
+            }
+        }
+        var record = ProducerRecord.of(topic, bytes(json, "key"), bytes(json, "value"));
+        if (isThere(json, "headers")) {
+            for (var header : array(json.get("headers"))) {
+                var entry = object(header);
+                record = record.withHeader(text(entry, "key"), bytes(entry, "value"));
+            }
+        }
+        if (isThere(json, "timestamp")) {
+            record = record.at(Converters.recordTime(text(json, "timestamp")));
+        }
+        return keepPartition && isThere(json, "partition")
+                ? record.toPartition(Converters.recordPartition(text(json, "partition")))
+                : record;
+    }
+
+    private static boolean isThere(JsonObject json, String name) {
+        return json.has(name) && !json.get(name).isJsonNull();
+    }
+
+    private static JsonElement element(byte[] line) {
+        var text = CharBuffer.allocate(line.length);
+        var bytes = ByteBuffer.wrap(line);
+        if (StandardCharsets.UTF_8.newDecoder().decode(bytes, text, true).isError()) {
+            throw new IllegalArgumentException("has bytes that are no UTF-8 at column " + (bytes.position() + 1)
+                    + ": bytes of another encoding go under value_base64 or key_base64");
+        }
+        try {
+            return JsonParser.parseString(text.flip().toString());
+        } catch (JsonParseException malformed) {
+            var column = COLUMN.matcher(String.valueOf(malformed.getMessage()));
+            throw new IllegalArgumentException(
+                    "is no valid JSON" + (column.find() ? " at column " + column.group(1) : "")
+                            + (text.toString().strip().length() == 1 ? ": each line has to be a whole object" : ""),
+                    malformed);
+        }
+    }
+
+    private static JsonArray array(JsonElement element) {
+        if (!element.isJsonArray()) {
+            throw new IllegalArgumentException("has headers that are no list");
+        }
+        return element.getAsJsonArray();
+    }
+
+    private static JsonObject object(JsonElement element) {
+        if (!element.isJsonObject()) {
+            throw new IllegalArgumentException("has a header that is no object");
+        }
+        return element.getAsJsonObject();
+    }
+
+    private static byte @Nullable [] bytes(JsonObject json, String name) {
+        if (json.has(name + BASE64)) {
+            return decoded(text(json, name + BASE64), name + BASE64);
+        }
+        if (!isThere(json, name)) {
+            return null;
+        }
+        var element = json.get(name);
+        if (element instanceof JsonObject object && object.size() == 1 && object.has(HTTP_BASE64)) {
+            return decoded(text(object, HTTP_BASE64), name);
+        }
+        var text = element.isJsonPrimitive() ? element.getAsString() : element.toString();
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] decoded(String base64, String name) {
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException("has no base64 under '" + name + "'", malformed);
+        }
+    }
+
+    private static String text(JsonObject json, String name) {
+        var element = json.get(name);
+        if (element == null || !element.isJsonPrimitive()) {
+            throw new IllegalArgumentException("has no text under '" + name + "'");
+        }
+        return element.getAsString();
+    }
+}

@@ -1,0 +1,6 @@
+/// The commands `produce` and `consume`, with the text, hex, JSON and CSV formats of records. Begin with
+/// `ProduceCommand` and `LineSender`, or with `ConsumeCommand` and `RecordPrinter`.
+@NullMarked
+package io.weirlog.cli.record;
+
+import org.jspecify.annotations.NullMarked;

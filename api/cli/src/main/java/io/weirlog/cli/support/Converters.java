@@ -1,0 +1,91 @@
+package io.weirlog.cli.support;
+
+import io.weirlog.client.StartAt;
+import io.weirlog.common.BrokerId;
+import io.weirlog.server.config.Units;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import picocli.CommandLine.TypeConversionException;
+
+/// Reads the values of options.
+public final class Converters {
+    private static final Pattern OFFSET = Pattern.compile("\\d{1,19}");
+
+    private Converters() {}
+
+    /// @throws IllegalArgumentException if no node can have this id
+    public static BrokerId brokerId(int id) {
+        if (id < 0) {
+            throw new IllegalArgumentException(id + " is no node.id: they begin at 0");
+        }
+        return new BrokerId(id);
+    }
+
+    public static Duration duration(String text) {
+        try {
+            return Units.parseDuration(text);
+        } catch (IllegalArgumentException malformed) {
+            throw new TypeConversionException("'" + text + "' is not a duration such as 500ms, 5s or 2m");
+        }
+    }
+
+    /// Configs of topics, in which times and sizes may have units: `retention.ms=7d` is what people write.
+    public static Map<String, String> plainConfigs(Map<String, String> configs) {
+        var plain = new TreeMap<String, String>();
+        configs.forEach((key, value) -> plain.put(key, Units.plainConfig(key, value)));
+        return plain;
+    }
+
+    /// Returns empty if the text is not an offset.
+    public static OptionalLong offset(String text) {
+        try {
+            return OFFSET.matcher(text).matches() ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
+        } catch (NumberFormatException tooLarge) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /// @throws IllegalArgumentException if a record cannot have this time
+    public static Instant recordTime(String text) {
+        try {
+            return Units.parseTime(text);
+        } catch (DateTimeException malformed) {
+            throw new IllegalArgumentException(
+                    "has the timestamp '" + text + "', which is no time such as 2026-01-31T12:00:00Z", malformed);
+        }
+    }
+
+    /// `1`, and what programs make of it that know only one kind of numbers: `1.0`.
+    ///
+    /// @throws IllegalArgumentException if a record cannot have this partition
+    public static int recordPartition(String text) {
+        try {
+            return new BigDecimal(text.strip()).intValueExact();
+        } catch (ArithmeticException | NumberFormatException malformed) {
+            throw new IllegalArgumentException("has the partition '" + text + "', which is no whole number", malformed);
+        }
+    }
+
+    /// `earliest`, `latest`, an offset, or a time with its zone as in ISO 8601.
+    public static StartAt startAt(String text) {
+        try {
+            return switch (text) {
+                case "earliest" -> StartAt.earliest();
+                case "latest" -> StartAt.latest();
+                default ->
+                    OFFSET.matcher(text).matches()
+                            ? StartAt.offset(Long.parseLong(text))
+                            : StartAt.timestamp(Units.parseTime(text));
+            };
+        } catch (NumberFormatException | DateTimeException malformed) {
+            throw new TypeConversionException(
+                    "'" + text + "' is neither earliest, latest, an offset nor a time such as 2026-01-31T12:00:00Z");
+        }
+    }
+}

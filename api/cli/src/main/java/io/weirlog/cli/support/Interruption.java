@@ -1,0 +1,39 @@
+package io.weirlog.cli.support;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// Lets a command that is asked to end, as by Ctrl-C, say first what it has found until then.
+public final class Interruption implements AutoCloseable {
+    private static final long SECONDS_MAX = 15;
+
+    private final ResultStream out;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final ShutdownHook hook = new ShutdownHook("weirlog-interrupted", this::awaitEnd);
+    private volatile boolean requested;
+
+    public Interruption(ResultStream out) {
+        this.out = out;
+    }
+
+    /// Whether the command is to come to its end.
+    public boolean isRequested() {
+        return requested;
+    }
+
+    private void awaitEnd() {
+        requested = true;
+        try {
+            ended.await(SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        out.flush();
+        ended.countDown();
+        hook.close();
+    }
+}

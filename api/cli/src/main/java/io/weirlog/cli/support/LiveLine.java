@@ -1,0 +1,40 @@
+package io.weirlog.cli.support;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// A line on a terminal that tells once a second how things stand; nothing anywhere else. For one thread.
+public final class LiveLine implements AutoCloseable {
+    private static final long NANOS = TimeUnit.SECONDS.toNanos(1);
+    /// Goes to the line's beginning and clears it.
+    private static final String ANEW = "\r\u001b[K";
+
+    private final Streams streams;
+    private long nextNanos = System.nanoTime() + NANOS;
+
+    public LiveLine(Streams streams) {
+        this.streams = streams;
+    }
+
+    /// @param text asked for only if it is time for another one
+    public void tell(long nowNanos, Supplier<String> text) {
+        if (streams.terminal() && nowNanos - nextNanos >= 0) {
+            nextNanos = nowNanos + NANOS;
+            streams.err().print(ANEW + text.get());
+            streams.err().flush();
+        }
+    }
+
+    /// Makes room for other output.
+    public void clear() {
+        if (streams.terminal()) {
+            streams.err().print(ANEW);
+            streams.err().flush();
+        }
+    }
+
+    @Override
+    public void close() {
+        clear();
+    }
+}

@@ -1,0 +1,96 @@
+package io.weirlog.cli.support;
+
+import io.weirlog.client.WeirlogClient;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/// Who the one is that gives the command. A password cannot be an argument: other users of the machine see those.
+public final class LoginOption {
+    private final Map<String, String> environment;
+
+    @Option(
+            names = "--login",
+            paramLabel = "USER",
+            description = "Log in as this user, with a password; default WEIRLOG_USER.")
+    private Optional<String> user = Optional.empty();
+
+    @Option(
+            names = "--login-password-file",
+            paramLabel = "FILE",
+            description = {
+                "A file whose first line is that password.",
+                "Default: WEIRLOG_PASSWORD_FILE, or it is asked for at the terminal."
+            })
+    private Optional<Path> passwordFile = Optional.empty();
+
+    @Option(names = "--token-file", paramLabel = "FILE", description = "Log in with the token in this file.")
+    private Optional<Path> tokenFile = Optional.empty();
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "The token itself, where nobody else can see the command; default WEIRLOG_TOKEN.")
+    private Optional<String> token = Optional.empty();
+
+    /// @param environment has what is not given as an option
+    public LoginOption(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
+    /// What a variable says gives way to an option.
+    ///
+    /// @throws IllegalArgumentException if it cannot be used
+    public void addTo(WeirlogClient.Builder client) {
+        if (tokenFile.isPresent()) {
+            var file = tokenFile.get();
+            client.token(read(file));
+            if (Files.isRegularFile(file)) { // A pipe gives it once.
+                client.token(() -> read(file)); // Who renews tokens renews the file.
+            }
+        } else if (token.isPresent()) {
+            client.token(token.get());
+        } else if (user.isPresent()) {
+            client.login(user.get(), password(user.get()));
+        } else if (variable("WEIRLOG_USER").isPresent()) {
+            var name = variable("WEIRLOG_USER").get();
+            client.login(name, password(name));
+        } else {
+            // A secret that was made from a file ends with a line break.
+            variable("WEIRLOG_TOKEN").map(String::strip).ifPresent(client::token);
+        }
+    }
+
+    private Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    private char[] password(String of) {
+        var file = passwordFile.or(() -> variable("WEIRLOG_PASSWORD_FILE").map(Path::of));
+        if (file.isPresent()) {
+            return secret(file.get());
+        }
+        var terminal = Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "there is no terminal to ask for the password at: give --login-password-file FILE"));
+        var password = terminal.readPassword("Password of %s: ", ErrorLines.oneLine(of));
+        return password == null ? new char[0] : password;
+    }
+
+    private static String read(Path tokenFile) {
+        return String.valueOf(secret(tokenFile)).strip();
+    }
+
+    private static char[] secret(Path file) {
+        try {
+            return SecretLine.read(file, file.toString());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(ErrorLines.describe(e), e);
+        }
+    }
+}

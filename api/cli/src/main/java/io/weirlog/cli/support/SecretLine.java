@@ -1,0 +1,47 @@
+package io.weirlog.cli.support;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/// Reads a password or a token: the first line of a file or of the input, with all its blanks. The end of the line does
+/// not belong to it, and neither does the mark that some editors put before a text.
+public final class SecretLine {
+    private static final int BYTES_MAX = 16 * 1024;
+    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
+    private SecretLine() {}
+
+    /// @param what it is, for the message of the exception
+    public static char[] read(Path file, String what) throws IOException {
+        try (var input = Files.newInputStream(file)) {
+            return read(input, what);
+        }
+    }
+
+    /// @param what it is, for the message of the exception
+    public static char[] read(InputStream input, String what) throws IOException {
+        byte[] line = new LineReader(input, BYTES_MAX).next().orElse(new byte[0]);
+        int start = line.length >= BYTE_ORDER_MARK.length
+                        && Arrays.equals(line, 0, BYTE_ORDER_MARK.length, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length)
+                ? BYTE_ORDER_MARK.length
+                : 0;
+        int end = line.length > start && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
+        if (end == start) {
+            throw new IOException(what + " is empty: its first line counts");
+        }
+        try {
+            var decoded = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(line, start, end - start));
+            var secret = new char[decoded.remaining()];
+            decoded.get(secret);
+            return secret;
+        } catch (CharacterCodingException e) {
+            throw new IOException(what + " is no UTF-8", e);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.weirlog.cli.topic;
+
+import io.weirlog.cli.support.Confirmation;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// How the commands that move partitions go about it.
+public final class ReassignOptions {
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Option(names = "--dry-run", description = "Only show the plan.")
+    private boolean dryRun;
+
+    @Option(names = "--no-wait", description = "Start the moves and leave.")
+    private boolean noWait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "How long to watch; the moves go on afterwards. Default: until they are through.")
+    private Duration timeout = Duration.ofDays(365);
+
+    Confirmation confirmation() {
+        return confirmation;
+    }
+
+    boolean dryRun() {
+        return dryRun;
+    }
+
+    boolean waits() {
+        return !noWait;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+}

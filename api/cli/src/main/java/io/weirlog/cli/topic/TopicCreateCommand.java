@@ -1,0 +1,59 @@
+package io.weirlog.cli.topic;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.NewTopic;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "create", description = "Create a topic.")
+final class TopicCreateCommand extends ClientCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the topic.")
+    private String name = "";
+
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "Into how many partitions its records are divided; default 1, or num.partitions of the node.")
+    private Optional<Integer> partitions = Optional.empty();
+
+    @Option(
+            names = {"-r", "--replication-factor"},
+            paramLabel = "N",
+            description = "How many brokers hold each partition; default 3, or as many as there are.")
+    private Optional<Integer> replicationFactor = Optional.empty();
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "A config such as retention.ms=7d; may be repeated.")
+    private Map<String, String> configs = new TreeMap<>();
+
+    @Override
+    public Integer call() {
+        try (var client = bootstrap.client()) {
+            var topic = client.admin()
+                    .createTopic(new NewTopic(
+                            name,
+                            optionalInt(partitions),
+                            optionalInt(replicationFactor),
+                            Converters.plainConfigs(configs)));
+            print(
+                    () -> "created topic " + topic.name() + " with "
+                            + Quantities.count(topic.partitions().size(), "partition"),
+                    () -> TopicJson.of(topic));
+        }
+        return ExitCode.OK;
+    }
+
+    private static OptionalInt optionalInt(Optional<Integer> given) {
+        return given.map(OptionalInt::of).orElse(OptionalInt.empty());
+    }
+}

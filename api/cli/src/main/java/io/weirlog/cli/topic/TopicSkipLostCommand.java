@@ -1,0 +1,63 @@
+package io.weirlog.cli.topic;
+
+import io.weirlog.cli.support.BaseCommand;
+import io.weirlog.cli.support.BootstrapOption;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.TopicCheck;
+import io.weirlog.client.PartitionRef;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "skip-lost",
+        description = {
+            "Give up damaged records of which no replica has a good copy; asks first.",
+            "`weirlog explain` names their offsets. Ends with 1 if there are none."
+        })
+final class TopicSkipLostCommand extends BaseCommand {
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption();
+
+    @Parameters(paramLabel = "NAME", description = "The name of the topic.")
+    private String name = "";
+
+    @Option(names = "--partition", required = true, paramLabel = "N", description = "The damaged partition.")
+    private int partition;
+
+    @Option(names = "--first", required = true, paramLabel = "OFFSET", description = "The first offset to give up.")
+    private long first;
+
+    @Option(
+            names = "--last",
+            required = true,
+            paramLabel = "OFFSET",
+            description = "The last one. Sound records between the two stay.")
+    private long last;
+
+    @Override
+    public Integer call() throws CommandFailed {
+        try (var client = bootstrap.client()) {
+            TopicCheck.require(client, name, Optional.of(partition));
+            var wanted = new PartitionRef(name, partition);
+            var where = wanted + " from offset " + first + " to " + last;
+            confirmation.require(streams(), "Give up the lost records of " + where + " for good?", "skipped");
+            var skipped = client.admin().skipLostRecords(wanted, first, last);
+            if (skipped.isEmpty()) {
+                throw new CommandFailed("no replica has lost records within " + where);
+            }
+            skipped.forEach(range -> streams()
+                    .out()
+                    .println("broker " + range.broker() + " skips the offsets " + range.firstOffset() + " to "
+                            + range.lastOffset() + " of " + wanted));
+            return ExitCode.OK;
+        }
+    }
+}

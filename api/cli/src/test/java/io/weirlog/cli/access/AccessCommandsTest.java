@@ -1,0 +1,186 @@
+package io.weirlog.cli.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import io.weirlog.cli.Console;
+import io.weirlog.server.fixture.TestNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Users, tokens, rules and quotas, from one node.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class AccessCommandsTest {
+    @TempDir
+    private static Path folder;
+
+    private TestNode node;
+
+    @BeforeAll
+    void start() throws Exception {
+        node = TestNode.start(folder.resolve("node"));
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private Console withInput(String input, String line) {
+        return Console.runWithInput(
+                input,
+                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.clientAddress()))
+                        .toArray(String[]::new));
+    }
+
+    private List<String> done(String line) {
+        var console = withInput("", line);
+        assertEquals(0, console.code(), line + ": " + console.err());
+        return console.lines();
+    }
+
+    private void fails(String line, String message) {
+        var console = withInput("", line);
+        assertTrue(console.code() != 0, line);
+        assertTrue(console.err().contains(message), console.err());
+    }
+
+    @Test
+    void aUserHasAPasswordFromAFileOrTheInput() throws Exception {
+        var added = withInput("pen cil\nnot this\n", "user add ann --password-file -");
+        assertEquals(List.of("added user ann"), added.lines(), added.err());
+        var file = Files.writeString(folder.resolve("password"), "Bleistift-ü\r\n");
+        assertEquals(List.of("user ann has another password"), done("user password ann --password-file " + file));
+        assertEquals("ann    SCRAM-SHA-256, SCRAM-SHA-512", done("user list").get(1));
+        fails("user add ann --password-file " + file, "there is a user ann already");
+        fails("user password bob --password-file " + file, "there is no user bob");
+        fails("user add bob --password-file -", "the password is empty");
+        fails("user add bob", "there is no terminal to ask for the password at");
+        done("acl add ann --read orders");
+        assertEquals(List.of("deleted user ann; access rules that stay for that name: 1"), done("user delete ann"));
+        fails("user delete ann", "there is no user ann");
+        done("acl remove ann --all");
+    }
+
+    @Test
+    void aTokenIsShownOnce() {
+        var created = withInput("", "token create ci --expires-in 12h --description builds");
+        assertEquals(0, created.code(), created.err());
+        var text = created.out().strip();
+        assertTrue(text.matches("wlt_[\\w-]{43}"), text);
+        var listed = done("token list");
+        assertTrue(listed.get(1).matches("[0-9a-f]{16}   ci +\\S+Z +builds"), listed::toString);
+        assertFalse(String.join("", listed).contains(text));
+        var id = listed.get(1).split(" ", 2)[0];
+        assertEquals(List.of("revoked token " + id), done("token revoke " + id));
+        fails("token revoke " + id, "there is no token " + id);
+        fails("token create ci --expires-in 4000d", "at most 10 years");
+    }
+
+    @Test
+    void rulesAreExplainedWithWhatWouldHaveToChange() {
+        assertEquals(
+                List.of("denied: no rule allows it", "to allow it:", "  weirlog acl add eve --write orders-eu"),
+                done("acl explain eve --write orders-eu"));
+        assertEquals(
+                List.of("eve may write topic orders-*", "eve may read group shop-*"),
+                done("acl add eve --write orders-* --group shop-*"));
+        assertEquals(List.of("allowed: eve may write topic orders-*"), done("acl explain eve --write orders-eu"));
+        assertEquals(
+                List.of("everybody may not write topic orders-eu from 10.0.0.0/8"),
+                done("acl add * --write orders-eu --deny --host 10.0.0.0/8"));
+        assertEquals(
+                List.of(
+                        "allowed: eve may write topic orders-*",
+                        "but from there: everybody may not write topic orders-eu from 10.0.0.0/8"),
+                done("acl explain eve --write orders-eu"));
+        assertEquals(
+                List.of(
+                        "denied: everybody may not write topic orders-eu from 10.0.0.0/8",
+                        "to allow it:",
+                        "  weirlog acl remove '*' --write orders-eu --host 10.0.0.0/8 --deny"),
+                done("acl explain eve --write orders-eu --host 10.1.1.1"));
+        done("acl remove * --write orders-eu --host 10.0.0.0/8 --deny");
+        assertEquals(
+                List.of("denied: no rule can allow it, only auth.super.users"),
+                done("acl explain eve --read __offsets"));
+        fails("acl remove eve --write orders", "there is no such rule: eve may write topic orders");
+        assertEquals("removed 2 rules:", done("acl remove eve --all").getFirst());
+    }
+
+    @Test
+    void aPatternThatMatchesNoTopicIsAddedWithANotice() {
+        node.create("bills-eu", 1);
+        var matching = withInput("", "acl add tom --read bills-eu --write bills-* --read * --group later");
+        assertEquals(0, matching.code());
+        assertEquals("", matching.err());
+        var mistyped = withInput("", "acl add tom --read bils-* --write bils-* --write bills");
+        assertEquals(0, mistyped.code());
+        var rest = " matches no topic that you may see now; the rule also applies to future topics";
+        assertEquals(
+                List.of("notice: 'bils-*'" + rest, "notice: 'bills'" + rest),
+                mistyped.err().lines().toList());
+        assertEquals("removed 7 rules:", done("acl remove tom --all").getFirst());
+    }
+
+    @Test
+    void aRuleIsRemovedAsItWasAdded() {
+        for (var host : List.of("2001:db8::1", "2001:DB8::/32", "10.0.0.0/8", "*")) {
+            done("acl add ipv6 --read orders --host " + host);
+            assertEquals(
+                    "removed 1 rule:",
+                    done("acl remove ipv6 --read orders --host " + host).getFirst());
+        }
+        fails("acl add ipv6 --read orders --host 2001:db8::1::2", "write an address such as 10.0.0.1");
+    }
+
+    @Test
+    void anyOperationCanBeNamed() {
+        done("acl add op --operation alter:cluster --operation describe-configs:topic:*");
+        var listed = JsonParser.parseString(done("acl list op --output json").getFirst())
+                .getAsJsonArray();
+        assertEquals(2, listed.size());
+        assertEquals(
+                "{\"principal\":\"op\",\"allow\":true,\"operation\":\"alter\",\"resource_type\":\"cluster\","
+                        + "\"resource\":\"cluster\",\"prefix\":false,\"host\":\"*\"}",
+                listed.get(1).toString());
+        fails("acl add op --operation drink:topic:beer", "'drink' is none");
+        fails("acl add op --operation write:group:g", "WRITE does not apply to a GROUP");
+        fails("acl add op --read a/b", "no topic can be meant");
+        fails("acl add op --read a --host example.org", "write an address such as 10.0.0.1");
+        fails("acl add op", "nothing to add");
+        done("acl remove op --all");
+        assertEquals(1, done("acl list op").size());
+    }
+
+    @Test
+    void aQuotaIsForAUserAClientOrBoth() {
+        assertEquals(
+                List.of("limited user ann, each client id to 10.0 MiB/s written, 5 requests/s"),
+                done("quota set --user ann --default-client-id --write 10MiB --requests 5"));
+        done("quota set --client-id app --partitions 0.5");
+        assertEquals(
+                List.of(
+                        "WHOSE                      LIMITS",
+                        "client id app              0.5 partitions/min",
+                        "user ann, each client id   10.0 MiB/s written, 5 requests/s"),
+                done("quota list"));
+        fails("quota set --write 1MB", "whose?");
+        fails("quota set --user ann --requests 0", "a limit is a number above 0");
+        done("quota delete --user ann --default-client-id");
+        fails("quota delete --user ann", "there is no quota for user ann");
+        done("quota delete --client-id app");
+    }
+}

@@ -1,0 +1,118 @@
+package io.weirlog.cli.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.weirlog.cli.Console;
+import io.weirlog.client.StartAt;
+import io.weirlog.server.fixture.TestNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `weirlog bench` against a real node, for moments only.
+class BenchCommandsTest {
+    @TempDir
+    private static Path folder;
+
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = TestNode.start(folder.resolve("node"));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static JsonObject json(String... arguments) {
+        var all = new String[arguments.length + 4];
+        System.arraycopy(arguments, 0, all, 0, arguments.length);
+        System.arraycopy(new String[] {"-b", node.clientAddress(), "-o", "json"}, 0, all, arguments.length, 4);
+        var console = Console.run(all);
+        assertEquals(0, console.code(), console.err());
+        return JsonParser.parseString(console.lines().getLast()).getAsJsonObject();
+    }
+
+    private static long recordsIn(String topic) {
+        return node.client().admin().listOffsets(topic, StartAt.latest()).stream()
+                .mapToLong(end -> end.offset().orElse(0))
+                .sum();
+    }
+
+    @Test
+    void aFixedRateIsKeptAndEachRecordIsMeasured() throws Exception {
+        node.create("rated", 3);
+        var plot = folder.resolve("plot.svg");
+        var result = json(
+                "bench",
+                "produce",
+                "rated",
+                "--rate",
+                "200",
+                "--duration",
+                "1s",
+                "--warm-up",
+                "500ms",
+                "--plot",
+                plot.toString());
+        assertEquals(200, result.get("records").getAsLong());
+        assertEquals(300, recordsIn("rated"), "those of the warm-up were written too");
+        var latency = result.getAsJsonObject("latency_millis");
+        assertTrue(latency.get("p50").getAsDouble() > 0);
+        assertTrue(latency.get("max").getAsDouble() >= latency.get("p99.9").getAsDouble());
+        assertTrue(Files.readString(plot).contains("rated: "));
+    }
+
+    @Test
+    void theTopicThatIsMadeForARunGoesWithIt() {
+        var before = node.client().admin().listTopics().size();
+        var result = json("bench", "produce", "--partitions", "2", "--duration", "300ms", "--warm-up", "0s");
+        assertTrue(result.get("records").getAsLong() > 0);
+        assertTrue(result.get("topic").getAsString().startsWith("bench-"));
+        assertEquals(before, node.client().admin().listTopics().size());
+    }
+
+    @Test
+    void allRecordsOfATopicAreRead() {
+        node.create("read", 2);
+        node.write("read", 0, 0, 30);
+        node.write("read", 1, 0, 12);
+        assertEquals(42, json("bench", "consume", "read").get("records").getAsLong());
+    }
+
+    @Test
+    void recordsAreMeasuredUntilTheyAreRead() {
+        var result = json("bench", "end-to-end", "--rate", "100", "--duration", "1s", "--warm-up", "200ms");
+        assertTrue(Math.abs(result.get("records").getAsLong() - 100) <= 1, () -> result.toString());
+        assertTrue(result.getAsJsonObject("latency_millis").get("p50").getAsDouble() > 0);
+    }
+
+    @Test
+    void eachPartitionTellsItsLongestPause() {
+        var result = json("bench", "failover", "--partitions", "4", "--duration", "1s", "--warm-up", "200ms");
+        assertEquals(4, result.getAsJsonArray("longest_pauses").size());
+    }
+
+    @Test
+    void whatCannotBeMeasuredIsToldInALine() {
+        node.create("empty", 1);
+        assertEquals(
+                Console.failure(
+                        1,
+                        "nothing could be read from empty: write something first, as with weirlog bench produce empty"),
+                Console.run("bench", "consume", "empty", "-b", node.clientAddress()));
+        var wrong = Console.run("bench", "produce", "--rate", "0", "-b", node.clientAddress());
+        assertEquals(2, wrong.code());
+        assertFalse(wrong.err().isBlank());
+        assertTrue(wrong.err().contains("--rate must be at least 1"), wrong.err());
+    }
+}

@@ -1,0 +1,114 @@
+package io.weirlog.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import io.weirlog.cli.Console;
+import io.weirlog.client.Explanation;
+import io.weirlog.client.Finding;
+import io.weirlog.server.fixture.TestNode;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Questions to one node, and how the answers look.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class ExplainCommandsTest {
+    private TestNode node;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        node = TestNode.start(folder);
+        node.create("orders", 2);
+        node.write("orders", 1, 0, 3);
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private Console run(String line) {
+        return Console.runWithInput(
+                "",
+                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.clientAddress()))
+                        .toArray(String[]::new));
+    }
+
+    private List<String> done(String line) {
+        var console = run(line);
+        assertEquals(0, console.code(), line + ": " + console.err());
+        return console.lines();
+    }
+
+    @Test
+    void eachQuestionHasAnAnswer() {
+        assertEquals(
+                List.of("orders-0 is led by broker 1; 1 of 1 replica in sync", "no problems found"),
+                done("explain partition orders 0"));
+        assertEquals(
+                "topic orders has 2 partitions: 2 with a leader, 2 with all replicas in sync",
+                done("explain topic orders").getFirst());
+        assertTrue(done("explain append orders 1").stream().anyMatch(line -> line.contains("replicate ")));
+        assertTrue(done("explain cluster").getFirst().contains("1 broker"));
+        assertTrue(done("explain broker 1").getFirst().startsWith("broker 1 is in service"));
+        assertTrue(run("explain group nobody").err().contains("nobody"));
+        assertTrue(run("explain transaction none").err().contains("none"));
+        assertTrue(run("explain partition orders 2").err().contains("partition 2"));
+    }
+
+    @Test
+    void aUserIsToldWhichRuleIsMissing() {
+        assertTrue(done("explain user eve --write orders").contains("    weirlog acl add eve --write orders"));
+        assertEquals(
+                "eve has no password and 0 rules of its own",
+                done("explain user eve").getFirst());
+        assertTrue(run("explain user eve --write orders --read orders").err().contains("ask about one thing"));
+        var json = JsonParser.parseString(
+                        done("explain user eve --write orders -o json").getFirst())
+                .getAsJsonObject();
+        var finding = json.getAsJsonArray("findings").get(0).getAsJsonObject();
+        assertEquals("ACCESS_RULE_MISSING", finding.get("kind").getAsString());
+        assertEquals("eve", finding.getAsJsonObject("about").get("principal").getAsString());
+    }
+
+    @Test
+    void aFindingIsSaidInLines() {
+        var since = Instant.parse("2026-01-31T12:04:11.123Z");
+        var finding = new Finding(
+                "NO_LEADER",
+                "it has\nno leader",
+                Optional.of(since),
+                true,
+                "nobody is there",
+                "Start a broker.",
+                List.of("weirlog broker list"),
+                Map.of());
+        assertEquals(
+                List.of(
+                        "it is ill",
+                        "",
+                        "it has no leader",
+                        "  since: 2026-01-31T12:04:11Z or earlier, 1 h 1 min ago",
+                        "  cause: nobody is there",
+                        "  to do: Start a broker.",
+                        "    weirlog broker list",
+                        "",
+                        "and 7 more"),
+                ExplanationOutput.text(new Explanation("it is ill", List.of(finding), 7), since.plusSeconds(3_665))
+                        .lines()
+                        .toList());
+    }
+}
