@@ -80,6 +80,7 @@ final class CleanShutdownMarker {
 
     static void delete(Storage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(LogFileNames.CLEAN_SHUTDOWN));
+        storage.delete(SmallFiles.temporary(directory.resolve(LogFileNames.CLEAN_SHUTDOWN)));
         storage.delete(directory.resolve(LogFileNames.CLOSED_SEGMENTS));
         storage.syncDirectory(directory);
     }

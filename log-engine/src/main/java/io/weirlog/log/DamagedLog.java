@@ -22,7 +22,9 @@ public final class DamagedLog implements AutoCloseable {
         this.state = new LogState(context.identity(), view);
         this.wasClosedCleanly =
                 CleanShutdownMarker.read(context.storage(), context.directory()).isPresent();
-        var firstDirty = CleanerOffsetFile.read(context.storage(), context.directory());
+        var firstDirty = OffsetFile.FIRST_DIRTY
+                .read(context.storage(), context.directory())
+                .orElse(0);
         this.repair = new LogRepair(context, state, new Target(new DroppedDeletes(context, state, firstDirty)));
     }
 
@@ -44,7 +46,7 @@ public final class DamagedLog implements AutoCloseable {
         if (all.isEmpty() || epochs.isEmpty()) {
             return Optional.empty();
         }
-        var start = LogStartFile.read(storage, context.directory()).orElse(all.getFirst());
+        var start = OffsetFile.LOG_START.read(storage, context.directory()).orElse(all.getFirst());
         var end = Math.max(
                 start, LogRecovery.syncedEnd(context, all, CleanShutdownMarker.read(storage, context.directory())));
         if (all.getFirst() > start) {
@@ -149,8 +151,11 @@ public final class DamagedLog implements AutoCloseable {
 
         @Override
         public void markDirtyFrom(long offset) throws IOException {
-            if (offset < CleanerOffsetFile.read(context.storage(), context.directory())) {
-                CleanerOffsetFile.write(context.storage(), context.directory(), offset);
+            if (offset
+                    < OffsetFile.FIRST_DIRTY
+                            .read(context.storage(), context.directory())
+                            .orElse(0)) {
+                OffsetFile.FIRST_DIRTY.write(context.storage(), context.directory(), offset);
             }
         }
 

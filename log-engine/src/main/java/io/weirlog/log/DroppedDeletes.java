@@ -1,11 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.storage.SmallFiles;
-import io.weirlog.log.storage.Storage;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.OptionalLong;
 
 /// Up to where compaction has dropped tombstones and the markers of transactions: from this log, or from the one
 /// that it was copied from.
@@ -13,18 +9,10 @@ import java.util.OptionalLong;
 /// A replica that ends before that may still have what these had deleted, and nothing in the log would tell it: it
 /// has to copy the log from its start. So this is durable before the first of them goes.
 ///
-/// `cleaner-offset.deleted`:
-///
-/// ```
-/// 0            version
-/// <offset>     one past the last that was dropped
-/// ```
-///
-/// The name is one that older programs delete as they open the log: what they drop they do not note, and an old
-/// note would be believed. Where there is none, anything may be missing that was committed.
+/// Its file is `cleaner-offset.deleted` ([OffsetFile]). Older programs delete a file of that name as they open the log:
+/// what they drop they do not note, and an old note would be believed. Where there is none, anything may be missing
+/// that was committed.
 public final class DroppedDeletes {
-    private static final String VERSION = "0";
-
     private final LogContext context;
     private final LogState state;
     /// Written by the owner only.
@@ -36,7 +24,7 @@ public final class DroppedDeletes {
     DroppedDeletes(LogContext context, LogState state, long compactedEnd) throws IOException {
         this.context = context;
         this.state = state;
-        var found = read(context.storage(), context.directory());
+        var found = OffsetFile.DROPPED_DELETES.read(context.storage(), context.directory());
         this.noted = found.isPresent();
         this.end = found.orElse(compactedEnd);
         forgetIfEmpty();
@@ -73,33 +61,11 @@ public final class DroppedDeletes {
     private void write(long offset) throws IOException {
         state.checkWritable();
         try {
-            SmallFiles.replace(context.storage(), context.file(LogFileNames.DROPPED_DELETES), content(offset));
+            OffsetFile.DROPPED_DELETES.write(context.storage(), context.directory(), offset);
         } catch (IOException e) {
             throw state.failed(e);
         }
         end = offset;
         noted = true;
-    }
-
-    static String content(long offset) {
-        return VERSION + "\n" + offset + "\n";
-    }
-
-    /// Empty if there is no such file or it cannot be what was written.
-    ///
-    /// @throws LogOpenException if a newer program wrote it
-    private static OptionalLong read(Storage storage, Path directory) throws IOException {
-        var file = directory.resolve(LogFileNames.DROPPED_DELETES);
-        var lines = SmallFiles.readLines(storage, file);
-        if (lines.isEmpty() || lines.get().size() != 2 || !lines.get().get(1).matches("\\d{1,18}")) {
-            return OptionalLong.empty();
-        }
-        var version = lines.get().getFirst();
-        if (version.matches("[1-9]\\d{0,8}")) {
-            throw new LogOpenException(new LogOpenFailure.UnknownVersion(file, version));
-        }
-        return version.equals(VERSION)
-                ? OptionalLong.of(Long.parseLong(lines.get().get(1)))
-                : OptionalLong.empty();
     }
 }

@@ -42,10 +42,12 @@ public final class LogCompaction {
         this.producers = producers;
         this.reader = reader;
         this.swap = new SegmentSwap(context, state, syncer, producers.checksums());
-        this.firstDirtyOffset = CleanerOffsetFile.read(context.storage(), context.directory());
+        this.firstDirtyOffset = OffsetFile.FIRST_DIRTY
+                .read(context.storage(), context.directory())
+                .orElse(0);
         if (firstDirtyOffset > state.view().logEndOffset()) {
             // The log has lost its end: other records will take those offsets.
-            CleanerOffsetFile.write(context.storage(), context.directory(), 0);
+            OffsetFile.FIRST_DIRTY.write(context.storage(), context.directory(), 0);
             firstDirtyOffset = 0;
         }
         this.deletes = new DroppedDeletes(context, state, firstDirtyOffset);
@@ -292,7 +294,7 @@ public final class LogCompaction {
     private void note(long offset) throws IOException {
         state.checkWritable();
         try {
-            CleanerOffsetFile.write(context.storage(), context.directory(), offset);
+            OffsetFile.FIRST_DIRTY.write(context.storage(), context.directory(), offset);
         } catch (IOException e) {
             throw state.failed(e);
         }

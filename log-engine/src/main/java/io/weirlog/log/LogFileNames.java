@@ -39,6 +39,10 @@ final class LogFileNames {
     /// See [RepairPatch]. Worthless after a crash; its name makes every version delete it as a left-over.
     static final String REPAIR_PATCH = METADATA + CLEANED;
 
+    /// These have a copy with a checksum ([SmallFiles]). Damage to [#CLOSED_SEGMENTS] costs only a scan.
+    static final List<String> TEXT_FILES = List.of(
+            EPOCHS, METADATA, LOG_START, CLEAN_SHUTDOWN, CLEANER_OFFSET, DROPPED_DELETES, TRANSACTION_CHECKSUMS);
+
     private static final int DIGITS = 20;
 
     private static final Pattern SEGMENT_FILE =
@@ -100,6 +104,11 @@ final class LogFileNames {
                 && (isOursWith(SmallFiles.TEMPORARY, name) || isOursWith(DELETED, name) || isOursWith(CLEANED, name));
     }
 
+    /// Whether a file is the copy of a text file among `names`.
+    static boolean isCopy(String name, List<String> names) {
+        return TEXT_FILES.stream().anyMatch(text -> name.equals(text + SmallFiles.TEMPORARY) && names.contains(text));
+    }
+
     private static boolean isOursWith(String suffix, String name) {
         return name.endsWith(suffix) && isOurs(name.substring(0, name.length() - suffix.length()));
     }
@@ -110,14 +119,8 @@ final class LogFileNames {
                 || baseOffset(name, TIME_INDEX).isPresent()
                 || baseOffset(name, TRANSACTION_INDEX).isPresent()
                 || baseOffset(name, SNAPSHOT).isPresent()
-                || name.equals(EPOCHS)
-                || name.equals(METADATA)
-                || name.equals(LOG_START)
+                || TEXT_FILES.contains(name)
                 || name.equals(SYNCED_OFFSET)
-                || name.equals(CLEAN_SHUTDOWN)
-                || name.equals(CLEANER_OFFSET)
-                || name.equals(DROPPED_DELETES)
-                || name.equals(CLOSED_SEGMENTS)
-                || name.equals(TRANSACTION_CHECKSUMS);
+                || name.equals(CLOSED_SEGMENTS);
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -87,9 +88,12 @@ final class LogRecovery {
                     false,
                     report(true, 0, 0, "", 0));
         }
+        LogFileNames.TEXT_FILES.stream()
+                .filter(names::contains)
+                .forEach(name -> SmallFiles.mend(storage, context.file(name)));
         checkIdentity();
         checksums.load();
-        var start = LogStartFile.read(storage, context.directory());
+        var start = OffsetFile.LOG_START.read(storage, context.directory());
         if (start.isEmpty()) {
             return recover(bases);
         }
@@ -150,10 +154,10 @@ final class LogRecovery {
                 if (isOrphanIndex(name, bases)) {
                     storage.delete(context.file(name));
                 }
-            } else if (LogFileNames.isLeftOver(name)) {
-                storage.delete(context.file(name));
-            } else {
+            } else if (!LogFileNames.isLeftOver(name)) {
                 foreignFiles.add(name);
+            } else if (!LogFileNames.isCopy(name, names)) {
+                storage.delete(context.file(name));
             }
         }
         return bases; // The names sort as their numbers do.

@@ -152,7 +152,7 @@ final class LogRetention {
         var view = state.view();
         context.needOpenFiles(FILES);
         syncer.beforeWrite();
-        LogStartFile.write(context.storage(), context.directory(), Math.max(offset, view.logStartOffset()));
+        OffsetFile.LOG_START.write(context.storage(), context.directory(), Math.max(offset, view.logStartOffset()));
         var epochs = view.epochs().from(new Offset(offset));
         if (!epochs.equals(view.epochs())) {
             EpochFile.write(context.storage(), context.directory(), epochs);

@@ -82,7 +82,7 @@ final class LogTruncator {
         // committed offsets (R2), and give them to other records if it led.
         var isNotedFirst = start.value() >= state.view().logEndOffset();
         if (isNotedFirst) {
-            syncer.exclusively(() -> LogStartFile.write(context.storage(), context.directory(), start.value()));
+            syncer.exclusively(() -> OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value()));
         }
         producers.clear();
         // No sync in between: it would note an offset that the moved log does not reach.
@@ -90,11 +90,11 @@ final class LogTruncator {
             cut(new Cut(0, 0, base), Math.min(base, start.value()), EpochHistory.EMPTY);
             // At no time the log start may be before the first segment: that would look as if one were lost.
             if (start.value() >= base && !isNotedFirst) {
-                LogStartFile.write(context.storage(), context.directory(), start.value());
+                OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value());
             }
             moveEmptySegment(base, start.value());
             if (start.value() < base) {
-                LogStartFile.write(context.storage(), context.directory(), start.value());
+                OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value());
             }
             syncer.startAt(start.value());
         });

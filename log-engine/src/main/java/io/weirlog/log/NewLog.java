@@ -24,6 +24,9 @@ import java.util.Set;
 /// A directory without `partition.metadata` in which no record ever was is one that a crash has left on the way there,
 /// whatever its files say: it is made anew.
 final class NewLog {
+    /// Every version deletes a file of this name as a left-over.
+    private static final String UNFINISHED_METADATA = LogFileNames.METADATA + LogFileNames.DELETED;
+
     private static final Set<String> MADE =
             Set.of(LogFileNames.EPOCHS, LogFileNames.SYNCED_OFFSET, LogFileNames.DROPPED_DELETES);
 
@@ -89,18 +92,16 @@ final class NewLog {
         }
         var directory = context.directory();
         var files = new ArrayList<String>();
-        files.add(PartitionMetadataFile.prepare(
-                storage, directory, context.identity().id().topicId()));
+        var metadata = PartitionMetadataFile.content(context.identity().id().topicId());
+        write(LogFileNames.METADATA, UNFINISHED_METADATA, metadata, files);
         var epochs = EpochHistory.EMPTY;
         if (firstEpoch.isPresent()) {
             epochs = epochs.begin(firstEpoch.get(), Offset.ZERO);
-            SmallFiles.writeUnsynced(storage, context.file(LogFileNames.EPOCHS), EpochFile.content(epochs));
-            files.add(LogFileNames.EPOCHS);
+            write(LogFileNames.EPOCHS, LogFileNames.EPOCHS, EpochFile.content(epochs), files);
         }
         if (context.config().wasCompacted()) {
             // Without it the log would look like one of a program that did not note this.
-            SmallFiles.writeUnsynced(storage, context.file(LogFileNames.DROPPED_DELETES), DroppedDeletes.content(0));
-            files.add(LogFileNames.DROPPED_DELETES);
+            write(LogFileNames.DROPPED_DELETES, LogFileNames.DROPPED_DELETES, OffsetFile.content(0), files);
         }
         // Its first sync, perhaps together with a thousand other new logs, must not have to wait for it.
         SyncedOffsetFile.createUnsynced(storage, directory);
@@ -108,12 +109,19 @@ final class NewLog {
         var view = LogView.of(new Segment[] {Segment.create(context, 0)}, 0, 0, epochs);
         try {
             storage.syncNew(directory, files);
-            PartitionMetadataFile.finish(storage, directory);
+            storage.rename(context.file(UNFINISHED_METADATA), context.file(LogFileNames.METADATA));
             storage.syncDirectory(directory);
             return view;
         } catch (IOException e) {
             view.active().release();
             throw e;
         }
+    }
+
+    /// Writes a text file under its first name, and its copy. Adds both to the files that have to be synced.
+    private void write(String name, String firstName, String content, List<String> files) throws IOException {
+        SmallFiles.writeUnsynced(storage, context.file(firstName), content);
+        SmallFiles.copyUnsynced(storage, context.file(name), content);
+        files.addAll(List.of(firstName, name + SmallFiles.TEMPORARY));
     }
 }

@@ -22,21 +22,6 @@ final class PartitionMetadataFile {
 
     private PartitionMetadataFile() {}
 
-    /// Writes it under a temporary name.
-    ///
-    /// @return that name, whose bytes are to be made durable before [#finish]
-    static String prepare(Storage storage, Path directory, TopicId topicId) throws IOException {
-        var temporary = SmallFiles.temporary(directory.resolve(LogFileNames.METADATA));
-        SmallFiles.writeUnsynced(storage, temporary, content(topicId));
-        return temporary.getFileName().toString();
-    }
-
-    /// Gives the prepared file its name, which is durable once the directory is.
-    static void finish(Storage storage, Path directory) throws IOException {
-        var file = directory.resolve(LogFileNames.METADATA);
-        storage.rename(SmallFiles.temporary(file), file);
-    }
-
     static String content(TopicId topicId) {
         var text = Base64.getUrlEncoder().withoutPadding().encodeToString(topicId.toBytes());
         return VERSION_KEY + VERSION + "\n" + TOPIC_ID_KEY + text;

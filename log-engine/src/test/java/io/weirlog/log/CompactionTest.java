@@ -313,7 +313,8 @@ class CompactionTest {
             clean(log, TestLogs.NOW);
             assertEquals(List.of("1:a=3", "2:b=1"), contents(log));
             log.truncateTo(new Offset(2));
-            assertEquals(0, CleanerOffsetFile.read(new FileStorage(), directory));
+            assertEquals(
+                    0, OffsetFile.FIRST_DIRTY.read(new FileStorage(), directory).orElse(0));
             append(log, "a=4");
             log.roll();
             clean(log, TestLogs.NOW);
@@ -391,20 +392,21 @@ class CompactionTest {
             log.roll();
             clean(log, TestLogs.NOW);
         }
-        Files.writeString(directory.resolve(LogFileNames.CLEANER_OFFSET), "0\nx\n");
+        Files.writeString(directory.resolve(LogFileNames.CLEANER_OFFSET), "0\nnone\n");
         try (var log = TestLogs.openLeader(directory, CONFIG)) {
             var need = log.compaction().need(log.logEndOffset(), TestLogs.NOW);
             assertEquals(Offset.ZERO, need.firstDirtyOffset());
             assertEquals(1.0, need.dirtyRatio());
         }
         // A log that is no longer compacted still has gaps, and opens after a crash.
-        CleanerOffsetFile.write(new FileStorage(), directory, 77);
+        OffsetFile.FIRST_DIRTY.write(new FileStorage(), directory, 77);
         try (var log = TestLogs.openLeader(
                 directory, LogConfig.builder().segmentBytes(4096).build())) {
             assertEquals(
                     Offset.ZERO,
                     log.compaction().need(log.logEndOffset(), TestLogs.NOW).firstDirtyOffset());
-            assertEquals(0, CleanerOffsetFile.read(new FileStorage(), directory));
+            assertEquals(
+                    0, OffsetFile.FIRST_DIRTY.read(new FileStorage(), directory).orElse(0));
         }
     }
 }

@@ -47,8 +47,11 @@ class FileFormatTest {
                         "00000000000000000012.snapshot",
                         "clean-shutdown",
                         "clean-shutdown.deleted",
+                        "clean-shutdown.tmp",
                         "leader-epoch-checkpoint",
+                        "leader-epoch-checkpoint.tmp",
                         "partition.metadata",
+                        "partition.metadata.tmp",
                         "synced-offset"),
                 TestLogs.names(directory));
 
@@ -71,6 +74,7 @@ class FileFormatTest {
         assertEquals("0001" + "48674bc7" + "00000000", hex("00000000000000000010.snapshot"));
         // Version 0.1.0 believes it only with these three lines.
         assertEquals("0\n12\n77\n", text("clean-shutdown"));
+        assertEquals("0\n12\n77\n#crc32c=28e16d7c\n", text("clean-shutdown.tmp"));
         assertEquals("0\n2\n", text("clean-shutdown.deleted"));
         assertEquals("0\n2\n3 0\n5 6\n", text("leader-epoch-checkpoint"));
         assertEquals("version: 0\ntopic_id: AAAAAAAAAAEAAAAAAAAAAg", text("partition.metadata"));

@@ -78,7 +78,7 @@ class NewLogTest {
         var disk = newDisk();
         var before = disk.faults().calls(Operation.SYNC_DIRECTORY);
         open(disk);
-        assertEquals(3, disk.faults().calls(Operation.SYNC), "the three files' bytes");
+        assertEquals(5, disk.faults().calls(Operation.SYNC), "the bytes of three files and two copies");
         assertEquals(
                 before + 3,
                 disk.faults().calls(Operation.SYNC_DIRECTORY),

@@ -12,6 +12,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.Record;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -220,7 +221,7 @@ class RecoveryTest {
         TestLogs.open(directory, CONFIG).close();
         var marker = directory.resolve(LogFileNames.CLEAN_SHUTDOWN);
         var content = Files.readString(marker);
-        Files.writeString(marker, content.replaceFirst("0", "3"));
+        SmallFiles.replace(new FileStorage(), marker, content.replaceFirst("0", "3"));
         assertEquals(
                 new LogOpenFailure.UnknownVersion(marker, "3"),
                 assertThrows(LogOpenException.class, () -> TestLogs.open(directory, CONFIG))
@@ -245,11 +246,11 @@ class RecoveryTest {
         writeAndDie(directory);
         var metadata = directory.resolve(LogFileNames.METADATA);
         var content = Files.readString(metadata);
-        Files.writeString(metadata, content.replace("version: 0", "version: 7"));
+        SmallFiles.replace(new FileStorage(), metadata, content.replace("version: 0", "version: 7"));
         var e = assertThrows(LogOpenException.class, () -> TestLogs.open(directory, CONFIG));
         assertEquals(new LogOpenFailure.UnknownVersion(metadata, "7"), e.failure());
 
-        Files.writeString(metadata, content);
+        SmallFiles.replace(new FileStorage(), metadata, content);
         var epochs = directory.resolve(LogFileNames.EPOCHS);
         Files.writeString(epochs, "3\n0\n");
         var second = assertThrows(LogOpenException.class, () -> TestLogs.open(directory, CONFIG));
@@ -261,14 +262,14 @@ class RecoveryTest {
         writeAndDie(directory);
         Files.writeString(directory.resolve("notes.txt"), "mine");
         Files.writeString(directory.resolve("99999999999999999999.log"), "too large for an offset");
-        Files.writeString(directory.resolve(LogFileNames.EPOCHS + ".tmp"), "left over");
+        Files.writeString(directory.resolve(LogFileNames.LOG_START + ".tmp"), "left over");
         Files.writeString(directory.resolve("00000000000000000777.index"), "an index of no segment");
         var log = TestLogs.open(directory, CONFIG);
         assertEquals(
                 List.of("99999999999999999999.log", "notes.txt"), log.recovery().foreignFiles());
         var names = TestLogs.names(directory);
         assertTrue(names.contains("notes.txt"));
-        assertFalse(names.contains(LogFileNames.EPOCHS + ".tmp"));
+        assertFalse(names.contains(LogFileNames.LOG_START + ".tmp"));
         assertFalse(names.contains("00000000000000000777.index"));
     }
 

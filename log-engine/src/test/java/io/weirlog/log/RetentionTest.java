@@ -142,7 +142,7 @@ class RetentionTest {
     void aStartBeyondWhatThePowerLossLeftBeginsAnEmptyLog() throws Exception {
         write(directory);
         Files.delete(directory.resolve(LogFileNames.CLEAN_SHUTDOWN));
-        LogStartFile.write(new FileStorage(), directory, 100);
+        OffsetFile.LOG_START.write(new FileStorage(), directory, 100);
         try (var log = TestLogs.openUnsynced(directory, CONFIG)) {
             assertEquals(new Offset(100), log.logStartOffset());
             assertEquals(new Offset(100), log.logEndOffset());

@@ -15,6 +15,8 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
@@ -168,7 +170,7 @@ class RepairTest extends ThreeBrokers {
         stop(TWO);
         var checkpoint = file(TWO, OLD).resolveSibling("leader-epoch-checkpoint");
         assertEquals("0\n2\n0 0\n1 16\n", Files.readString(checkpoint));
-        Files.writeString(checkpoint, "0\n2\n0 0\n1 12\n");
+        SmallFiles.replace(new FileStorage(), checkpoint, "0\n2\n0 0\n1 12\n");
         start(TWO);
         controller().publish();
         assertTrue(broker(TWO).awaitOpen(List.of(ID), 20_000));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.EmbeddedConfigs;
 import io.weirlog.server.config.NodeConfig;
@@ -21,7 +23,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +94,8 @@ class NodeStartTest {
     void folderOfANewerFormat() throws IOException, NodeStartException {
         assertStarts();
         var file = dataDir.resolve("node.properties");
-        Files.writeString(file, Files.readString(file).replace("format.version=1", "format.version=2"));
+        SmallFiles.replace(
+                new FileStorage(), file, Files.readString(file).replace("format.version=1", "format.version=2"));
         assertRefused(NodeConfig.embedded(dataDir), "format version '2'");
     }
 
@@ -135,13 +137,13 @@ class NodeStartTest {
         assertRefused(spread("a", "c"), dataDir.resolve("c") + " has cluster.id");
         var properties = dataDir.resolve("b").resolve("data.properties");
         var text = Files.readString(properties);
-        Files.writeString(properties, text.replace("format.version=1", "format.version=2"));
+        SmallFiles.replace(new FileStorage(), properties, text.replace("format.version=1", "format.version=2"));
         assertRefused(spread("a", "b"), dataDir.resolve("b") + " has format.version '2'");
-        Files.writeString(properties, text.replace("node.id=1", "node.id=2"));
+        SmallFiles.replace(new FileStorage(), properties, text.replace("node.id=1", "node.id=2"));
         assertRefused(spread("a", "b"), dataDir.resolve("b") + " has node.id '2'");
-        Files.copy(dataDir.resolve("a").resolve("data.properties"), properties, StandardCopyOption.REPLACE_EXISTING);
+        SmallFiles.replace(new FileStorage(), properties, Files.readString(dataDir.resolve("a/data.properties")));
         assertRefused(spread("a", "b"), "have the same directory.id");
-        Files.writeString(properties, text);
+        SmallFiles.replace(new FileStorage(), properties, text);
         TestNode.start(spread("a", "b")).close();
     }
 

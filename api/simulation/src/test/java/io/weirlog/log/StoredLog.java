@@ -75,7 +75,7 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
     /// @return what it did; empty if the log has no record before `end`
     public Optional<String> shortenBefore(long end) throws IOException {
         var bases = bases(LogFileNames.LOG);
-        var start = LogStartFile.read(disk, directory).orElse(0);
+        var start = OffsetFile.LOG_START.read(disk, directory).orElse(0);
         var earlier = bases.stream().filter(base -> base < end).toList();
         if (start >= end || earlier.isEmpty()) {
             return Optional.empty();

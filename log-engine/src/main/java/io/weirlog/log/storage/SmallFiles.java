@@ -4,56 +4,152 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Reads and replaces small text files, such as checkpoints.
+/// Reads and replaces small files, such as checkpoints.
+///
+/// The layouts of the text files have no room for a checksum: older programs and Kafka parse them strictly. So each has
+/// a copy with one, `<name>.tmp`:
+///
+/// ```
+/// <the bytes of the file>#crc32c=0a1b2c3d
+/// ```
+///
+/// Every program writes a replacement under that name first, so none leaves an outdated copy behind.
+///
+/// | The copy is | Content |
+/// |---|---|
+/// | sound, and as long as the file | the copy's: a difference is damage to the file |
+/// | sound, and of another length | the file's: an operator may have edited it |
+/// | damaged, unreadable or missing | the file's |
 public final class SmallFiles {
-    /// At the end of the name of a file that is not yet in place; whatever is left of it after a crash is worthless.
+    /// Ends the name of a file that is not yet in place, and of the copy of a text file.
     public static final String TEMPORARY = ".tmp";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SmallFiles.class);
 
     /// No checkpoint comes near this; a file that does is not one.
     private static final long BYTES_MAX = 16 << 20;
 
     private SmallFiles() {}
 
-    /// Replaces a file so that after a crash it has its old content or the new one, and after the return the new
-    /// (L7): temporary file, sync, rename, sync of the directory.
+    /// Replaces a text file and its copy. After a crash it has its old content or the new one, and after the return the
+    /// new (L7). A full disk may leave it without a copy.
     public static void replace(Storage storage, Path file, String content) throws IOException {
-        replace(storage, file, ByteBuffer.wrap(content.getBytes(UTF_8)));
+        var bytes = content.getBytes(UTF_8);
+        write(storage, temporary(file), ByteBuffer.wrap(bytes), true);
+        storage.rename(temporary(file), file);
+        try {
+            write(storage, temporary(file), copyOf(bytes), true);
+        } catch (IOException e) {
+            if (!DiskFull.isCauseOf(e)) {
+                throw e;
+            }
+        }
+        storage.syncDirectory(directoryOf(file));
     }
 
-    /// As above.
+    /// As above, without a copy: for content that is validated in another way.
     public static void replace(Storage storage, Path file, ByteBuffer content) throws IOException {
-        var temporary = temporary(file);
-        try (var out = storage.openForWrite(temporary)) {
-            out.truncate(0);
-            out.write(0, content);
-            storage.syncSmall(temporary, out);
-        }
-        storage.rename(temporary, file);
+        write(storage, temporary(file), content, true);
+        storage.rename(temporary(file), file);
         storage.syncDirectory(directoryOf(file));
     }
 
     /// Writes a file that is made durable together with others.
     public static void writeUnsynced(Storage storage, Path file, String content) throws IOException {
+        write(storage, file, ByteBuffer.wrap(content.getBytes(UTF_8)), false);
+    }
+
+    /// Writes the copy of such a file.
+    public static void copyUnsynced(Storage storage, Path file, String content) throws IOException {
+        write(storage, temporary(file), copyOf(content.getBytes(UTF_8)), false);
+    }
+
+    private static void write(Storage storage, Path file, ByteBuffer content, boolean syncs) throws IOException {
         try (var out = storage.openForWrite(file)) {
             out.truncate(0);
-            out.write(0, ByteBuffer.wrap(content.getBytes(UTF_8)));
+            out.write(0, content);
+            if (syncs) {
+                storage.syncSmall(file, out);
+            }
         }
     }
 
-    /// Where a file is until it is in place.
+    /// Where a file is until it is in place, and where its copy is afterwards.
     public static Path temporary(Path file) {
         return file.resolveSibling(file.getFileName() + TEMPORARY);
     }
 
-    /// The lines of a file, or empty if there is none.
+    /// The lines of a text file, or empty if there is none. Changes nothing.
     public static Optional<List<String>> readLines(Storage storage, Path file) throws IOException {
         if (!storage.exists(file)) {
             return Optional.empty();
         }
+        var copied = Optional.<byte[]>empty();
+        try {
+            copied = copied(storage, file);
+        } catch (SystemLimitException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.warn("{} is read without its copy: {}", file, e.toString());
+        }
+        var content = copied.isPresent() ? copied.get() : read(storage, file);
+        return Optional.of(new String(content, UTF_8).lines().toList());
+    }
+
+    /// Restores a text file from its copy or the copy from the file, before damage hits the other one too. Only the
+    /// file's writer may call this. A failure is logged, because [#readLines] does not depend on it.
+    public static void mend(Storage storage, Path file) {
+        try {
+            var found = read(storage, file);
+            var copied = copied(storage, file);
+            if (copied.isEmpty()) {
+                // First copies are not synced: after an upgrade, the start would wait for thousands of them.
+                write(storage, temporary(file), copyOf(found), storage.exists(temporary(file)));
+            } else if (!Arrays.equals(found, copied.get())) {
+                LOG.warn("{} is damaged, and is restored from {}", file, temporary(file));
+                // In place, because a replacement would overwrite the copy.
+                try (var out = storage.openForWrite(file)) {
+                    out.write(0, ByteBuffer.wrap(copied.get()));
+                    storage.syncSmall(file, out);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("{} and its copy may differ: {}", file, e.toString());
+        }
+    }
+
+    /// The content of the copy, if that is sound and as long as the file.
+    private static Optional<byte[]> copied(Storage storage, Path file) throws IOException {
+        try {
+            var copy = read(storage, temporary(file));
+            var content = Arrays.copyOf(copy, (int) Math.min(copy.length, storage.sizeBytes(file)));
+            return copyOf(content).equals(ByteBuffer.wrap(copy)) ? Optional.of(content) : Optional.empty();
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static ByteBuffer copyOf(byte[] content) {
+        var crc = new CRC32C();
+        crc.update(content);
+        var end = ("#crc32c=" + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n").getBytes(UTF_8);
+        return ByteBuffer.allocate(content.length + end.length)
+                .put(content)
+                .put(end)
+                .flip();
+    }
+
+    private static byte[] read(Storage storage, Path file) throws IOException {
         try (var in = storage.openForRead(file)) {
             var sizeBytes = in.sizeBytes();
             if (sizeBytes > BYTES_MAX) {
@@ -61,7 +157,7 @@ public final class SmallFiles {
             }
             var bytes = new byte[(int) sizeBytes];
             in.read(0, ByteBuffer.wrap(bytes));
-            return Optional.of(new String(bytes, UTF_8).lines().toList());
+            return bytes;
         }
     }
 

@@ -18,8 +18,6 @@ import java.util.regex.Pattern;
 /// completed=1767139200000   the last whole pass, if there was one
 /// position=orders-3 4711    only during a pass
 /// ```
-///
-/// It has no checksum, because a wrong value only delays or shortens one pass.
 record ScrubCheckpoint(long beganMillis, OptionalLong completedMillis, Optional<Position> position) {
     static final String FILE = DirectoryListing.SCRUB_CHECKPOINT;
 

@@ -12,6 +12,7 @@ import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,15 +58,18 @@ class HighWatermarkCheckpointTest {
     }
 
     @Test
-    void everyDamagedByteIsNoticed() throws IOException {
-        HighWatermarkCheckpoint.write(storage, folder, WATERMARKS);
-        var sound = Files.readAllBytes(file());
+    void everyWrongBitIsCorrectedByTheCopyOrNoticed() throws IOException {
+        var disk = new FaultyStorage(1);
+        disk.createDirectories(folder);
+        HighWatermarkCheckpoint.write(disk, folder, WATERMARKS);
+        var sound = disk.content(file());
         for (var bit = 0; bit < 8 * sound.length; bit++) {
-            var damaged = sound.clone();
-            damaged[bit / 8] ^= (byte) (1 << bit % 8);
-            Files.write(file(), damaged);
+            HighWatermarkCheckpoint.write(disk, folder, WATERMARKS);
+            disk.flipBit(file(), bit);
+            assertEquals(WATERMARKS, HighWatermarkCheckpoint.read(disk, folder), "bit " + bit);
+            disk.delete(SmallFiles.temporary(file()));
             try {
-                assertEquals(Map.of(), HighWatermarkCheckpoint.read(storage, folder), "bit " + bit);
+                assertEquals(Map.of(), HighWatermarkCheckpoint.read(disk, folder), "bit " + bit);
             } catch (LogOpenException e) {
                 assertTrue(bit < 8, "only the version can look like a newer one");
             }
@@ -90,7 +94,7 @@ class HighWatermarkCheckpointTest {
             disk.createDirectories(directory);
             disk.syncDirectory(Path.of("/"));
             HighWatermarkCheckpoint.write(disk, directory, before);
-            disk.faults().crashAt(disk.faults().boundaries() + seed % 8);
+            disk.faults().crashAt(disk.faults().boundaries() + seed % 14);
             try {
                 HighWatermarkCheckpoint.write(disk, directory, WATERMARKS);
             } catch (CrashException e) {

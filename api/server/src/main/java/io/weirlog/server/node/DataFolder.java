@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -84,13 +83,10 @@ final class DataFolder implements AutoCloseable {
             var id = UUID.randomUUID();
             var text = "format.version=" + FORMAT_VERSION + "\ndirectory.id=" + id + "\ncluster.id=" + owner.clusterId()
                     + "\nnode.id=" + owner.nodeId() + "\n";
-            AtomicFile.write(file, text.getBytes(StandardCharsets.UTF_8));
+            FolderFiles.write(file, text);
             return id;
         }
-        var properties = new Properties();
-        try (var reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        }
+        var properties = FolderFiles.properties(file);
         check(root, properties, "format.version", FORMAT_VERSION, "use the program version that wrote it");
         check(root, properties, "cluster.id", owner.clusterId(), "mend data.dirs or cluster.id");
         check(root, properties, "node.id", owner.nodeId().toString(), "mend data.dirs or node.id");

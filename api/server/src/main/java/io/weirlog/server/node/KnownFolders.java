@@ -1,12 +1,11 @@
 package io.weirlog.server.node;
 
-import io.weirlog.metadata.codec.AtomicFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -27,13 +26,13 @@ final class KnownFolders {
 
     private final Path file;
     /// What the file says.
-    private final String noted;
+    private final List<String> noted;
 
     private final Map<Path, Known> byPath = new LinkedHashMap<>();
 
     private record Known(UUID id, Path mountPoint) {}
 
-    private KnownFolders(Path file, String noted) {
+    private KnownFolders(Path file, List<String> noted) {
         this.file = file;
         this.noted = noted;
     }
@@ -41,8 +40,8 @@ final class KnownFolders {
     /// @param home the node's own folder
     static KnownFolders read(Path home) throws IOException {
         var file = home.resolve(FILE);
-        var result = new KnownFolders(file, Files.exists(file) ? Files.readString(file) : "");
-        for (var line : result.noted.lines().toList()) {
+        var result = new KnownFolders(file, FolderFiles.lines(file));
+        for (var line : result.noted) {
             try {
                 var parts = line.split("\t", 3);
                 result.byPath.put(Path.of(parts[2]), new Known(UUID.fromString(parts[0]), Path.of(parts[1])));
@@ -78,8 +77,8 @@ final class KnownFolders {
             var text = byPath.entrySet().stream()
                     .map(one -> one.getValue().id() + "\t" + one.getValue().mountPoint() + "\t" + one.getKey() + "\n")
                     .collect(Collectors.joining());
-            if (!text.equals(noted)) {
-                AtomicFile.write(file, text.getBytes(StandardCharsets.UTF_8));
+            if (!text.lines().toList().equals(noted)) {
+                FolderFiles.write(file, text);
             }
         } catch (IOException e) {
             LOG.warn(

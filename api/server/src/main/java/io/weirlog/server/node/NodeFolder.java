@@ -8,12 +8,10 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.UUID;
 
 /// A node's folder: locked while the node runs, and of one node of one cluster for good.
@@ -108,10 +106,7 @@ final class NodeFolder implements AutoCloseable {
             write(root, nodeId, clusterId);
             return clusterId;
         }
-        var properties = new Properties();
-        try (var reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        }
+        var properties = FolderFiles.properties(file);
         var version = properties.getProperty("format.version", "");
         if (!version.equals(FORMAT_VERSION)) {
             throw new NodeStartException("data folder " + root + " has format version '" + version
@@ -131,10 +126,9 @@ final class NodeFolder implements AutoCloseable {
     }
 
     private static void write(Path root, BrokerId nodeId, String clusterId) throws IOException {
-        AtomicFile.write(
+        FolderFiles.write(
                 root.resolve(PROPERTIES),
-                ("format.version=" + FORMAT_VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\n")
-                        .getBytes(StandardCharsets.UTF_8));
+                "format.version=" + FORMAT_VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\n");
     }
 
     String clusterId() {

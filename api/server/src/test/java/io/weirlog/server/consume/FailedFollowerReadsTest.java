@@ -10,6 +10,8 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
@@ -52,7 +54,7 @@ class FailedFollowerReadsTest {
     void aReplicaThatIsOutOfService() throws Exception {
         new LedPartition(folder, List.of(SELF)).close();
         // A file of an unknown version keeps the log from being opened.
-        Files.writeString(folder.resolve("orders-0/cleaner-offset.deleted"), "9\n0\n");
+        SmallFiles.replace(new FileStorage(), folder.resolve("orders-0/cleaner-offset.deleted"), "9\n0\n");
         try (var led = new LedPartition(folder, List.of(SELF))) {
             assertInstanceOf(ReadRefusal.StorageFailed.class, refusal(led));
             follow(led);

@@ -1,5 +1,6 @@
 package io.weirlog.server.node;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,10 +87,29 @@ class DataFoldersTest {
         var home = Files.createDirectory(folder.resolve("home"));
         var ids = open(home, folder.resolve("other"), List.of(true, true));
         var noted = Files.readString(home.resolve("data-directories"));
+        Files.delete(home.resolve("data-directories.tmp"));
         Files.createDirectory(home.resolve("data-directories.tmp"));
         assertEquals(ids, open(home, folder.resolve("other"), List.of(true, true)));
         open(home, folder.resolve("third"), List.of(true, true));
         assertEquals(noted, Files.readString(home.resolve("data-directories")));
+    }
+
+    @Test
+    void aWrongBitInTheFilesOfAFolderIsMended() throws Exception {
+        var home = folder.resolve("home");
+        NodeFolder.open(home, OWNER.nodeId(), Optional.of(OWNER.clusterId()), false)
+                .close();
+        var ids = open(home, folder.resolve("other"), List.of(true, true));
+        for (var name : List.of("node.properties", "data.properties", "data-directories")) {
+            var sound = Files.readAllBytes(home.resolve(name));
+            var damaged = sound.clone();
+            damaged[8] ^= 2;
+            Files.write(home.resolve(name), damaged);
+            NodeFolder.open(home, OWNER.nodeId(), Optional.of(OWNER.clusterId()), false)
+                    .close();
+            assertEquals(ids, open(home, folder.resolve("other"), List.of(true, true)));
+            assertArrayEquals(sound, Files.readAllBytes(home.resolve(name)), name);
+        }
     }
 
     @Test
