@@ -205,6 +205,6 @@ public final class ClusterSim {
     boolean isLeftWithoutReplicas(PartitionImage image) {
         return image.inSyncReplicas().isEmpty()
                 && image.eligibleLeaderReplicas().isEmpty()
-                && (anyWiped || metadata.mistookLateRegistration() || plan.durability() == Durability.PAGE_CACHE);
+                && (anyWiped || plan.durability() == Durability.PAGE_CACHE);
     }
 }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -301,12 +302,14 @@ final class SimLife {
                 node.directories(),
                 FeatureRange.SUPPORTED,
                 Optional.of(partitions().pageCacheId(node.bootId())),
-                MetadataGenerations.found(partitions().generations(), directoryIds()));
+                MetadataGenerations.found(partitions().generations(), directoryIds()),
+                // Other runs register as version 0.2.0 does, so late registrations that succeed stay covered.
+                cluster.plan.loss().isPresent() ? OptionalLong.of(feed.image().index()) : OptionalLong.empty());
         var _ = client().propose(command).whenComplete((reply, failure) -> {
             if (reply instanceof MetadataReply.BrokerRegistered(var registered, var index)) {
                 registered(registered, index);
             } else {
-                after(100_000, () -> register(request));
+                after(100_000, () -> register(failure == null ? cluster.metadata.newRequest() : request));
             }
         });
     }

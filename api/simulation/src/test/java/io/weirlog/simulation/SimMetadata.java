@@ -22,7 +22,6 @@ final class SimMetadata {
     private final List<List<MetadataEvent>> events = new ArrayList<>(List.of(List.of()));
     /// The command of each position but the first.
     private final List<MetadataCommand> commands = new ArrayList<>();
-    private boolean mistookLateRegistration;
     private final List<MetadataCommand> underWay = new ArrayList<>();
     private final SimSwitches switches;
     private final BiConsumer<MetadataState, List<MetadataEvent>> committed;
@@ -30,6 +29,7 @@ final class SimMetadata {
     private long awayUntilMicros;
     private long requests;
     private long proposals;
+    private long generationProposals;
     private long second;
     private int proposalsInSecond;
     private int proposalsInSecondMax;
@@ -97,10 +97,13 @@ final class SimMetadata {
         return apply(command);
     }
 
-    /// How often anybody has wanted something. Generations do not count: they follow any write, also that of a
-    /// coordinator whose transaction times out.
     long proposals() {
         return proposals;
+    }
+
+    /// How many of the proposals were generations.
+    long generationProposals() {
+        return generationProposals;
     }
 
     int proposalsInSecondMax() {
@@ -108,7 +111,8 @@ final class SimMetadata {
     }
 
     private void count(MetadataCommand command) {
-        proposals += command instanceof MetadataCommand.RecordGeneration ? 0 : 1;
+        proposals++;
+        generationProposals += command instanceof MetadataCommand.RecordGeneration ? 1 : 0;
         var now = world.nowMicros() / 1_000_000;
         proposalsInSecond = now == second ? proposalsInSecond + 1 : 1;
         second = now;
@@ -175,31 +179,8 @@ final class SimMetadata {
         return List.copyOf(underWay);
     }
 
-    /// Whether the registration of an ended life came so late that its directories looked like older copies. The
-    /// controllers cannot distinguish the two (ADR 16).
-    boolean mistookLateRegistration() {
-        return mistookLateRegistration;
-    }
-
-    private boolean isLateAndOlder(MetadataCommand.RegisterBroker late, MetadataState before) {
-        var recorded = before.generations(late.brokerId());
-        var isOlder = late.generations().entrySet().stream()
-                .anyMatch(each -> each.getValue() < recorded.getOrDefault(each.getKey(), 0L));
-        return isOlder && commands.stream().anyMatch(command -> isOfLaterLife(command, late));
-    }
-
-    /// The simulator numbers the incarnations of a broker in the order of its lives.
-    private static boolean isOfLaterLife(MetadataCommand command, MetadataCommand.RegisterBroker late) {
-        return command instanceof MetadataCommand.RegisterBroker other
-                && other.brokerId().equals(late.brokerId())
-                && other.incarnation().compareTo(late.incarnation()) > 0;
-    }
-
     private MetadataReply apply(MetadataCommand command) {
         var before = latest();
-        if (command instanceof MetadataCommand.RegisterBroker registration && isLateAndOlder(registration, before)) {
-            mistookLateRegistration = true;
-        }
         var applied = MetadataMachine.apply(before, before.index() + 1, switches.applied(command, before));
         var decided = applied.events().stream()
                 .map(event -> switches.decided(event, before))

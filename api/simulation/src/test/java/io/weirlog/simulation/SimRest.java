@@ -13,6 +13,8 @@ final class SimRest {
     private static final long LAG_MILLIS_LEAST = 750;
 
     private static final long STILL_MICROS = 5_000_000;
+    /// Generations follow the last writes, also those of a coordinator whose transaction times out. Then they end too.
+    private static final int STILL_ROUNDS_MAX = 4;
 
     private final ClusterSim cluster;
     private final SimPlan plan;
@@ -55,13 +57,18 @@ final class SimRest {
         // leaves the in-sync set for a moment.
         cluster.runFor(Math.max(plan.lagMillis(), LAG_MILLIS_LEAST) * 1000 + 500_000);
         awaitRest();
-        var commands = metadata.proposals();
         var connections = cluster.network.opened();
-        cluster.runFor(STILL_MICROS);
-        ClusterOracle.check(
-                metadata.proposals() == commands,
-                "liveness: %s commands to the controller while nothing happens",
-                metadata.proposals() - commands);
+        long commands;
+        long generations;
+        var rounds = 0;
+        do {
+            var commandsBefore = metadata.proposals();
+            var generationsBefore = metadata.generationProposals();
+            cluster.runFor(STILL_MICROS);
+            commands = metadata.proposals() - commandsBefore;
+            generations = metadata.generationProposals() - generationsBefore;
+        } while (commands > 0 && commands == generations && ++rounds < STILL_ROUNDS_MAX);
+        ClusterOracle.check(commands == 0, "liveness: %s commands to the controller while nothing happens", commands);
         ClusterOracle.check(
                 cluster.network.opened() == connections,
                 "liveness: %s new connections while nothing happens",

@@ -12,6 +12,7 @@ import io.weirlog.storage.v1.RegisterBrokerRecord;
 import io.weirlog.storage.v1.RegisterControllerRecord;
 import io.weirlog.storage.v1.StateHashRecord;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Commands of nodes about themselves.
 final class NodeCodec {
@@ -26,6 +27,7 @@ final class NodeCodec {
                 .addAllDirectories(Fields.bytes(command.directories()))
                 .addAllGenerations(GenerationCodec.records(command.generations()));
         command.rack().ifPresent(record::setRack);
+        command.metadataIndex().ifPresent(record::setMetadataIndex);
         command.bootId().ifPresent(id -> record.setBootId(Fields.bytes(id)));
         command.cleanlyStopped().ifPresent(epoch -> record.setCleanlyStoppedEpoch(epoch.value()));
         Fields.features(command.features()).ifPresent(record::setFeatures);
@@ -46,7 +48,8 @@ final class NodeCodec {
                 Fields.uuids(record.getDirectoriesList()),
                 Fields.features(record.hasFeatures(), record.getFeatures()),
                 Fields.uuid(record.hasBootId(), record.getBootId()),
-                GenerationCodec.generations(record.getGenerationsList()));
+                GenerationCodec.generations(record.getGenerationsList()),
+                record.hasMetadataIndex() ? OptionalLong.of(record.getMetadataIndex()) : OptionalLong.empty());
     }
 
     static RegisterControllerRecord encoded(RegisterController command) {

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +34,7 @@ public sealed interface MetadataCommand {
     /// @param bootId names the page cache that has kept all that the broker wrote: another one after its machine
     ///     went down, or a sync failed; empty if that cannot be told
     /// @param generations of the directories that could be read, by their ids: see [RecordGeneration]
+    /// @param metadataIndex of the newest metadata that the broker had when it asked; empty up to version 0.2.0
     record RegisterBroker(
             RequestId requestId,
             BrokerId brokerId,
@@ -44,7 +46,8 @@ public sealed interface MetadataCommand {
             List<UUID> directories,
             FeatureRange features,
             Optional<UUID> bootId,
-            Map<UUID, Long> generations)
+            Map<UUID, Long> generations,
+            OptionalLong metadataIndex)
             implements MetadataCommand {
         public RegisterBroker {
             endpoints = Map.copyOf(endpoints);
@@ -52,7 +55,7 @@ public sealed interface MetadataCommand {
             generations = Collections.unmodifiableMap(new TreeMap<>(generations));
         }
 
-        /// A broker that reports no generations.
+        /// A broker that reports neither generations nor its metadata index.
         public RegisterBroker(
                 RequestId requestId,
                 BrokerId brokerId,
@@ -75,7 +78,8 @@ public sealed interface MetadataCommand {
                     directories,
                     features,
                     bootId,
-                    Map.of());
+                    Map.of(),
+                    OptionalLong.empty());
         }
 
         /// A broker on a machine that does not tell when it was started.

@@ -173,7 +173,21 @@ final class BrokerRules {
 
     private static void check(MetadataState state, RegisterBroker command, CommandProblems problems) {
         BrokerId id = command.brokerId();
-        if (!state.brokers().containsKey(id) && state.brokers().size() >= MetadataLimits.BROKERS_MAX) {
+        var former = state.brokers().get(id);
+        // A killed process has not seen its successor. Its registration would fence that one, and look like an older
+        // copy of its disks.
+        if (state.has(Feature.LATE_REGISTRATIONS_ARE_REFUSED)
+                && former != null
+                && !former.incarnation().equals(command.incarnation())
+                && command.metadataIndex().orElse(Long.MAX_VALUE)
+                        < former.epoch().value()) {
+            problems.add(
+                    RejectReason.STALE_BROKER_EPOCH,
+                    "broker %s was registered in epoch %s, which this process has not seen",
+                    id,
+                    former.epoch());
+        }
+        if (former == null && state.brokers().size() >= MetadataLimits.BROKERS_MAX) {
             problems.add(
                     RejectReason.LIMIT_EXCEEDED,
                     "broker %s: the cluster has %s brokers already",

@@ -54,6 +54,9 @@ public enum Feature {
     /// acknowledged records (R10).
     DIRECTORY_GENERATIONS(
             3, "A broker whose data directory was put back from an older copy catches up before it may lead."),
+    /// A registration replaces only a life of the broker that its sender has seen (R10).
+    LATE_REGISTRATIONS_ARE_REFUSED(
+            3, "The delayed registration of a killed broker process no longer displaces its successor."),
     /// Each partition records since which leader epoch its elections have been clean (R12).
     UNCLEAN_ELECTIONS_ARE_RECORDED(
             3, "A follower that is not in sync also keeps committed records that a cleanly elected leader lacks."),

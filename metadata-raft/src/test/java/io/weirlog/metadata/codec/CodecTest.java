@@ -34,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -184,6 +185,22 @@ class CodecTest {
                         new FeatureRange(1, 2)),
                 REQUEST_HEX + "123908ac02121000000000000000050000000000000006" + "22080a016112016718013009"
                         + "3a1000000000000000030000000000000004" + "420408011002");
+        golden.put(
+                new MetadataCommand.RegisterBroker(
+                        REQUEST,
+                        new BrokerId(300),
+                        INCARNATION,
+                        Optional.empty(),
+                        endpoints,
+                        false,
+                        Optional.empty(),
+                        List.of(),
+                        FeatureRange.FIRST,
+                        Optional.empty(),
+                        Map.of(INCARNATION, 7L),
+                        OptionalLong.of(9)),
+                REQUEST_HEX + "123708ac02121000000000000000050000000000000006" + "22080a01611201671801"
+                        + "52140a10000000000000000500000000000000061007" + "5809");
         golden.put(
                 new MetadataCommand.RegisterController(
                         REQUEST, new BrokerId(300), INCARNATION, endpoints, new FeatureRange(1, 2)),

@@ -12,6 +12,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ class GenerationRulesTest {
     private static final UUID OTHER_DISK = new UUID(5, 2);
 
     private final Cluster cluster = new Cluster();
+    private int starts;
 
     /// Broker 1 has recorded generation 7, and then all brokers have crashed together.
     private void crash(int replicas) {
@@ -39,10 +41,15 @@ class GenerationRulesTest {
     }
 
     private void start(List<UUID> directories, Map<UUID, Long> generations) {
-        cluster.accepted(new MetadataCommand.RegisterBroker(
+        cluster.accepted(registration(directories, generations));
+    }
+
+    /// That of a new process, which has seen all metadata so far.
+    private MetadataCommand registration(List<UUID> directories, Map<UUID, Long> generations) {
+        return new MetadataCommand.RegisterBroker(
                 Commands.request(),
                 ONE,
-                new UUID(7, cluster.state().index()),
+                new UUID(7, ++starts),
                 Optional.empty(),
                 Map.of("client", new Endpoint("host", 7171)),
                 false,
@@ -50,7 +57,8 @@ class GenerationRulesTest {
                 directories,
                 FeatureRange.SUPPORTED,
                 Optional.empty(),
-                generations));
+                generations,
+                OptionalLong.of(cluster.state().index()));
     }
 
     private MetadataCommand record(UUID directory, long generation) {
@@ -89,6 +97,28 @@ class GenerationRulesTest {
             start(List.of(DISK, OTHER_DISK), Map.of(DISK, generation, OTHER_DISK, 0L));
             assertEquals(Optional.of(ONE), cluster.partition().leader());
         }
+    }
+
+    @Test
+    void aLateRegistrationOfAKilledProcessLeavesItsSuccessorInPlace() {
+        crash(2);
+        var late = registration(List.of(DISK), Map.of(DISK, 7L));
+        start(List.of(DISK), Map.of(DISK, 7L));
+        cluster.accepted(record(DISK, 8));
+        var successor = cluster.epoch(1);
+
+        assertEquals(RejectReason.STALE_BROKER_EPOCH, cluster.rejection(late).reason());
+        assertEquals(successor, cluster.epoch(1));
+        assertEquals(Optional.of(ONE), cluster.partition().leader());
+    }
+
+    @Test
+    void aLateRegistrationCountsBelowTheFeatureLevel() {
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+        var late = registration(List.of(DISK), Map.of());
+        start(List.of(DISK), Map.of());
+        cluster.accepted(late);
+        assertEquals(cluster.state().index(), cluster.epoch(1).value());
     }
 
     @Test

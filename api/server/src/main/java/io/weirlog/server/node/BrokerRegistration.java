@@ -16,15 +16,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes one life of a broker known to the cluster.
 ///
+/// @param metadataIndex of the newest metadata that this node has
 /// @param incarnation names this life
 /// @param listeners where the broker is reached, by the names of its listeners
 /// @param directories the ids of its data directories that can be used
@@ -35,6 +38,7 @@ import org.slf4j.LoggerFactory;
 record BrokerRegistration(
         NodeConfig config,
         MetadataClient client,
+        LongSupplier metadataIndex,
         UUID incarnation,
         Map<String, Endpoint> listeners,
         List<UUID> directories,
@@ -45,7 +49,7 @@ record BrokerRegistration(
     private static final long RETRY_MILLIS = 100;
 
     /// Registers. Another process that is in service under the same id keeps its place; one that has just died is out
-    /// of service within a session.
+    /// of service within a session. A node that has not seen its former registration asks again until it has.
     ///
     /// @param cleanStop the record of the life before. It goes once this one has begun: who is refused, or stopped
     ///     while nobody answers, has written nothing, and has stopped as cleanly as before.
@@ -69,7 +73,9 @@ record BrokerRegistration(
                     return registered;
                 }
                 case MetadataReply.Rejected(var reason, var message)
-                when reason == RejectReason.BROKER_IN_SERVICE && System.nanoTime() - answeredNanos < occupiedMaxNanos ->
+                when reason == RejectReason.STALE_BROKER_EPOCH
+                        || (reason == RejectReason.BROKER_IN_SERVICE
+                                && System.nanoTime() - answeredNanos < occupiedMaxNanos) ->
                     LOG.info("waiting to register: {}", message);
                 case MetadataReply.Rejected(var _, var message) ->
                     throw new NodeStartException("the cluster refuses this broker: " + message);
@@ -95,7 +101,8 @@ record BrokerRegistration(
                     directories,
                     FeatureRange.SUPPORTED,
                     pageCache,
-                    generations);
+                    generations,
+                    OptionalLong.of(metadataIndex.getAsLong()));
             try {
                 return client.propose(command).join();
             } catch (CompletionException e) {

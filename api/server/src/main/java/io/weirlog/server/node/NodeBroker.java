@@ -253,6 +253,7 @@ final class NodeBroker implements AutoCloseable {
         return new BrokerRegistration(
                 config,
                 metadata.client(),
+                () -> metadata.feed().image().index(),
                 incarnation,
                 endpoints,
                 storage.directoryIds(),

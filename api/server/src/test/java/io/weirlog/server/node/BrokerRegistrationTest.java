@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,7 @@ class BrokerRegistrationTest {
     @TempDir
     private Path directory;
 
+    private final AtomicLong metadataIndex = new AtomicLong();
     private Path cleanStop;
 
     @BeforeEach
@@ -66,6 +68,7 @@ class BrokerRegistrationTest {
         return new BrokerRegistration(
                 config,
                 client,
+                metadataIndex::get,
                 UUID.randomUUID(),
                 Map.of(Broker.CLIENT_LISTENER, new Endpoint("127.0.0.1", 7171)),
                 List.of(),
@@ -88,6 +91,19 @@ class BrokerRegistrationTest {
                         new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, "it may still live")),
                 CompletableFuture.completedFuture(REGISTERED)));
         assertEquals(REGISTERED, registration(_ -> answers.remove()).register(cleanStop));
+    }
+
+    @Test
+    void aBrokerAsksAgainUntilItHasSeenItsFormerRegistration() throws Exception {
+        var registration = registration(command -> {
+            var seen = ((RegisterBroker) command).metadataIndex().orElseThrow();
+            metadataIndex.set(FORMER.value());
+            return CompletableFuture.completedFuture(
+                    seen < FORMER.value()
+                            ? new MetadataReply.Rejected(RejectReason.STALE_BROKER_EPOCH, "late")
+                            : REGISTERED);
+        });
+        assertEquals(REGISTERED, registration.register(cleanStop));
     }
 
     @Test
