@@ -1,7 +1,7 @@
 package io.weirlog.kafka;
 
 import io.weirlog.kafka.network.KafkaListener;
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.node.ClientListener;
 import io.weirlog.server.node.ClientPort;
 import io.weirlog.server.node.ServedBroker;
@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 public final class KafkaPort implements ClientPort {
     @Override
     public String name() {
-        return Broker.KAFKA_LISTENER;
+        return ListenerNames.KAFKA;
     }
 
     @Override

@@ -14,7 +14,7 @@ import io.weirlog.kafka.network.PortMeters;
 import io.weirlog.kafka.network.RequestSizes;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientConnections;
@@ -61,10 +61,10 @@ final class OpenPort implements AutoCloseable {
                 new ServerBootstrap().group(network).channel(NioServerSocketChannel.class),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 new KafkaListener.Answering(
-                        Broker.KAFKA_LISTENER,
+                        ListenerNames.KAFKA,
                         apis,
                         executor,
-                        new PortMeters(apis, requests, registry, Broker.KAFKA_LISTENER),
+                        new PortMeters(apis, requests, registry, ListenerNames.KAFKA),
                         new LoginSession.Terms(
                                 NoLogins.NONE, AuthMode.OFF, () -> AccessImage.EMPTY, ReplicationClock.SYSTEM)),
                 new KafkaListener.Bounds(

@@ -29,15 +29,6 @@ import org.slf4j.LoggerFactory;
 
 /// Follows the metadata: hosts the partitions that they give to this broker and lets go of those that they take.
 public final class Broker implements MetadataListener {
-    /// Where clients reach it with gRPC.
-    public static final String CLIENT_LISTENER = "client";
-    /// Where clients reach it that speak Kafka's protocol, if it has such a port.
-    public static final String KAFKA_LISTENER = "kafka";
-    /// Where those of them reach it that come to the second port, if it has one.
-    public static final String KAFKA_EXTERNAL_LISTENER = "kafka-external";
-    /// Where other nodes reach this one.
-    public static final String INTERNAL_LISTENER = "internal";
-
     private static final long NOTHING_YET = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);

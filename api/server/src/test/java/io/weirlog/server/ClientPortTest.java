@@ -56,7 +56,7 @@ class ClientPortTest {
         var unlinked = new ClientPort() {
             @Override
             public String name() {
-                return Broker.KAFKA_LISTENER;
+                return ListenerNames.KAFKA;
             }
 
             @Override
@@ -87,19 +87,18 @@ class ClientPortTest {
             first.createTopic("orders", 1, Map.of());
 
             var topics = other.broker.join().topics();
-            var endpoint =
-                    topics.endpoint(new BrokerId(1), Broker.KAFKA_LISTENER).orElseThrow();
+            var endpoint = topics.endpoint(new BrokerId(1), ListenerNames.KAFKA).orElseThrow();
             try (var client = new Client(endpoint)) {
                 client.send("topics?");
                 assertEquals("orders", client.receive());
             }
             assertEquals(
                     Optional.of(first.node.clientAddress()),
-                    topics.endpoint(new BrokerId(1), Broker.CLIENT_LISTENER).map(Endpoint::toString));
+                    topics.endpoint(new BrokerId(1), ListenerNames.CLIENT).map(Endpoint::toString));
             assertEquals(
                     Optional.of(new Endpoint("localhost", 9092)),
-                    port.broker.join().topics().endpoint(new BrokerId(2), Broker.KAFKA_LISTENER));
-            assertEquals(Optional.empty(), topics.endpoint(new BrokerId(3), Broker.KAFKA_LISTENER));
+                    port.broker.join().topics().endpoint(new BrokerId(2), ListenerNames.KAFKA));
+            assertEquals(Optional.empty(), topics.endpoint(new BrokerId(3), ListenerNames.KAFKA));
             second.append("orders", 0, "also for clients of gRPC");
         }
     }
@@ -114,9 +113,9 @@ class ClientPortTest {
                 .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_PORT, "9094")
                 .config(1);
         try (var node = Node.start(config, List.of(recording))) {
-            assertEquals(Optional.of(node.clientAddress()), node.address(Broker.CLIENT_LISTENER));
-            assertEquals(Optional.of("127.0.0.1:" + RecordingPort.BOUND), node.address(Broker.KAFKA_LISTENER));
-            assertEquals(Optional.of("localhost:9094"), node.address(Broker.KAFKA_EXTERNAL_LISTENER));
+            assertEquals(Optional.of(node.clientAddress()), node.address(ListenerNames.CLIENT));
+            assertEquals(Optional.of("127.0.0.1:" + RecordingPort.BOUND), node.address(ListenerNames.KAFKA));
+            assertEquals(Optional.of("localhost:9094"), node.address(ListenerNames.KAFKA_EXTERNAL));
             assertEquals(Optional.empty(), node.address("another"));
         }
         assertEquals(
@@ -139,7 +138,7 @@ class ClientPortTest {
         try (var node = TestNode.start(config, List.of(port))) {
             node.createTopic("orders", 1, Map.of());
             var topics = port.broker.join().topics();
-            var endpoint = topics.endpoint(topics.self(), Broker.KAFKA_LISTENER).orElseThrow();
+            var endpoint = topics.endpoint(topics.self(), ListenerNames.KAFKA).orElseThrow();
             CompletableFuture<Void> stopped;
             try (var client = new Client(endpoint)) {
                 client.send("last");
@@ -171,7 +170,7 @@ class ClientPortTest {
         tls.init(new KeyManager[] {keys.keyManager()}, new TrustManager[] {keys.trustManager()}, null);
         try (var _ = Node.start(config, List.of(port))) {
             var topics = port.broker.join().topics();
-            var endpoint = topics.endpoint(topics.self(), Broker.KAFKA_LISTENER).orElseThrow();
+            var endpoint = topics.endpoint(topics.self(), ListenerNames.KAFKA).orElseThrow();
             try (var client = new Client(tls.getSocketFactory(), endpoint)) {
                 client.send("who");
                 assertEquals(new ClientIdentity.Principal.Certificate("CN=alice").toString(), client.receive());
@@ -224,7 +223,7 @@ class ClientPortTest {
 
         @Override
         public String name() {
-            return Broker.KAFKA_LISTENER;
+            return ListenerNames.KAFKA;
         }
 
         @Override

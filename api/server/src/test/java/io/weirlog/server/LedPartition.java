@@ -35,7 +35,6 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.Parts;
 import io.weirlog.server.produce.BatchAppends;
 import io.weirlog.server.produce.OpenTransactions;
-import io.weirlog.server.produce.ProducerApi;
 import io.weirlog.server.produce.RefusedAppends;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestWatch;
@@ -119,7 +118,7 @@ public final class LedPartition implements AutoCloseable {
         var limits = NodeConfig.embedded(folder).limits();
         var disk = parts.opened(new DiskReserve(List.of(folder), 100, registry, _ -> freeBytes));
         var watch = parts.opened(new RequestWatch(SELF, limits, registry));
-        var surroundings = new ProducerApi.Surroundings(memory, disk, watch, new RefusedAppends(), guard);
+        var surroundings = new BatchAppends.Dependencies(memory, disk, watch, new RefusedAppends(), guard);
         return new BatchAppends(feed, settings, partitions, surroundings, transactions);
     }
 

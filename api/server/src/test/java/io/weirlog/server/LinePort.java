@@ -44,7 +44,7 @@ public final class LinePort implements ClientPort {
 
     @Override
     public String name() {
-        return Broker.KAFKA_LISTENER;
+        return ListenerNames.KAFKA;
     }
 
     @Override

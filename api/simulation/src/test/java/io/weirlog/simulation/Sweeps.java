@@ -55,13 +55,20 @@ final class Sweeps {
         sweep(LongStream.range(FIRST, FIRST + SEEDS).toArray());
     }
 
+    /// Returns the seeds that once failed.
+    private static LongStream failedSeeds() throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources/failed-seeds.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .mapToLong(line -> Long.parseLong(line.split(" ", 2)[0]));
+    }
+
     /// Runs the seeds of the quick tier.
     static void ofSampleAndFailedSeeds() throws IOException {
         sweep(Stream.of(
                         LongStream.range(FIRST, FIRST + QUICK_SEEDS),
                         seedsWithBoth().limit(QUICK_SEEDS_WITH_BOTH),
                         seedsWithRot().limit(QUICK_SEEDS_WITH_ROT),
-                        FailedSeeds.CLUSTER.seeds(),
+                        failedSeeds(),
                         seedsWithLosses().limit(QUICK_SEEDS_WITH_LOSSES),
                         BugSeeds.read().values().stream().mapToLong(BugSeeds.Start::seed))
                 .flatMapToLong(seeds -> seeds)

@@ -2,7 +2,7 @@ package io.weirlog.junit;
 
 import static java.util.Map.entry;
 
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
@@ -81,7 +81,7 @@ final class EmbeddedNode implements AutoCloseable {
     }
 
     String kafkaAddress() {
-        return node.address(Broker.KAFKA_LISTENER)
+        return node.address(ListenerNames.KAFKA)
                 .orElseThrow(() -> new IllegalStateException("the setting kafka.port of the embedded broker is off"));
     }
 

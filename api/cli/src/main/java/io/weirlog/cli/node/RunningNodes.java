@@ -1,6 +1,6 @@
 package io.weirlog.cli.node;
 
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.ClientPort;
@@ -84,7 +84,7 @@ final class RunningNodes implements AutoCloseable {
     /// The same for Kafka's clients; empty if no node has a port for them.
     String kafkaAddresses() {
         return nodes.stream()
-                .flatMap(node -> node.address(Broker.KAFKA_LISTENER).stream())
+                .flatMap(node -> node.address(ListenerNames.KAFKA).stream())
                 .collect(Collectors.joining(","));
     }
 

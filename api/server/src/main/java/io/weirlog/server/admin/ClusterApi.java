@@ -16,6 +16,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.Snapshot;
@@ -151,7 +152,7 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
     }
 
     private static Broker.Builder broker(BrokerImage broker, ReplicaCounts counts) {
-        var internal = broker.endpoints().get(io.weirlog.server.Broker.INTERNAL_LISTENER);
+        var internal = broker.endpoints().get(ListenerNames.INTERNAL);
         return Broker.newBuilder()
                 .setBrokerId(broker.id().value())
                 .setAddress(TopicLookup.clientAddress(broker))

@@ -6,16 +6,13 @@ import io.weirlog.server.coordinator.CoordinatorMachine;
 import io.weirlog.server.coordinator.Decision;
 import io.weirlog.server.coordinator.KeyedRecord;
 import io.weirlog.server.coordinator.Moment;
-import io.weirlog.server.coordinator.RequestNumber;
 import io.weirlog.server.group.core.ClassicRequest;
 import io.weirlog.server.group.core.GroupEvent;
 import io.weirlog.server.group.core.GroupMachine;
 import io.weirlog.server.group.core.GroupReply;
 import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.Now;
 import io.weirlog.server.group.core.Outcome;
 import io.weirlog.server.group.core.RefusalReason;
-import io.weirlog.server.group.core.Ticket;
 import io.weirlog.server.group.core.Topics;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -86,18 +83,14 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     }
 
     private GroupEvent groupEvent(CoordinatorEvent<GroupRequest> event) {
-        var now = now(event.now());
+        var now = event.now();
         return switch (event) {
             case CoordinatorEvent.Loaded<GroupRequest> _ -> new GroupEvent.Loaded(now);
             case CoordinatorEvent.TopicsChanged<GroupRequest> _ -> new GroupEvent.TopicsChanged(now, topics.get());
             case CoordinatorEvent.Tick<GroupRequest> _ -> new GroupEvent.Tick(now);
             case CoordinatorEvent.Requested<GroupRequest>(var _, var number, var request) ->
-                new GroupEvent.Requested(now, new Ticket(number.value()), request);
+                new GroupEvent.Requested(now, number, request);
         };
-    }
-
-    private static Now now(Moment moment) {
-        return new Now(moment.monotonicMillis(), moment.wallMillis());
     }
 
     private static Decision<GroupReply> decision(Outcome outcome, boolean toHeartbeat) {
@@ -107,9 +100,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
                         .toList(),
                 outcome.answers().stream()
                         .map(answer -> new Decision.Reply<>(
-                                new RequestNumber(answer.ticket().number()),
-                                answer.reply(),
-                                !toHeartbeat || restsOnRecords(answer.reply())))
+                                answer.ticket(), answer.reply(), !toHeartbeat || restsOnRecords(answer.reply())))
                         .toList());
     }
 

@@ -17,6 +17,7 @@ import io.weirlog.server.group.core.MemberId;
 import io.weirlog.server.group.core.MemberTerms;
 import io.weirlog.server.group.core.PendingOffset;
 import io.weirlog.server.group.core.Subscription;
+import io.weirlog.server.transaction.Ids;
 import io.weirlog.storage.v1.GroupAssignor;
 import io.weirlog.storage.v1.GroupEndedTransactionKeyRecord;
 import io.weirlog.storage.v1.GroupEndedTransactionRecord;
@@ -207,7 +208,7 @@ public final class GroupRecordCodec {
                 .setMemberCount(meta.classicMembers())
                 .setSessionTimeoutMillisMax(meta.sessionMillisMax())
                 .setUser(meta.user());
-        meta.requests().forEach(request -> record.addRequestIds(GroupRequests.bytes(request)));
+        meta.requests().forEach(request -> record.addRequestIds(Ids.bytes(request)));
         meta.replacedMembers().forEach(member -> record.addReplacedMemberIds(member.value()));
         meta.emptySinceMillis().ifPresent(record::setEmptySinceMillis);
         return record.build();
@@ -222,7 +223,7 @@ public final class GroupRecordCodec {
                 assignor(record.getAssignor()),
                 record.getMetadataIndex(),
                 record.getRequestIdsList().stream()
-                        .flatMap(id -> GroupRequests.requestId(id).stream())
+                        .flatMap(id -> Ids.uuid(id).stream())
                         .toList(),
                 record.getMemberCount(),
                 record.getSessionTimeoutMillisMax(),
@@ -263,7 +264,7 @@ public final class GroupRecordCodec {
                 .setCommitTimeMillis(offset.commitMillis())
                 .setMetadataIndex(offset.metadataIndex());
         offset.leaderEpoch().ifPresent(record::setLeaderEpoch);
-        offset.request().ifPresent(request -> record.setRequestId(GroupRequests.bytes(request)));
+        offset.request().ifPresent(request -> record.setRequestId(Ids.bytes(request)));
         offset.previous().ifPresent(record::setPreviousOffset);
         return record.build();
     }
@@ -275,7 +276,7 @@ public final class GroupRecordCodec {
                 record.getNote(),
                 record.getCommitTimeMillis(),
                 record.getMetadataIndex(),
-                GroupRequests.requestId(record.getRequestId()),
+                Ids.uuid(record.getRequestId()),
                 record.hasPreviousOffset() ? OptionalLong.of(record.getPreviousOffset()) : OptionalLong.empty());
     }
 

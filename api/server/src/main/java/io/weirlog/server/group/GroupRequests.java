@@ -2,7 +2,6 @@ package io.weirlog.server.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.CoordinatorCall.Read;
@@ -15,6 +14,7 @@ import io.weirlog.server.group.core.MemberId;
 import io.weirlog.server.group.core.MemberTerms;
 import io.weirlog.server.group.core.Subscription;
 import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.transaction.Ids;
 import io.weirlog.v1.Assignor;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteOffsetsRequest;
@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.UUID;
 
 /// What messages ask of a group's machine. It judges what they say; here only what cannot even be said is refused.
 final class GroupRequests {
@@ -104,17 +103,6 @@ final class GroupRequests {
         return read(new GroupRequest.Leave(group, new MemberId(request.getMemberId()), request.getMemberEpoch()));
     }
 
-    /// Empty unless it has 16 bytes.
-    static Optional<UUID> requestId(ByteString bytes) {
-        return bytes.size() == REQUEST_ID_BYTES
-                ? Optional.of(TopicId.fromBytes(bytes.toByteArray()).value())
-                : Optional.empty();
-    }
-
-    static ByteString bytes(UUID requestId) {
-        return ByteString.copyFrom(new TopicId(requestId).toBytes());
-    }
-
     private static Optional<Read<GroupRequest>> wrongRequestId(ByteString bytes) {
         return bytes.isEmpty() || bytes.size() == REQUEST_ID_BYTES
                 ? Optional.empty()
@@ -132,7 +120,7 @@ final class GroupRequests {
                 request.getOffsetsList().stream()
                         .map(commit -> commit(commit, image))
                         .toList(),
-                requestId(request.getRequestId()),
+                Ids.uuid(request.getRequestId()),
                 request.hasTransaction() ? Optional.of(transaction(request.getTransaction())) : Optional.empty()));
     }
 
@@ -210,7 +198,7 @@ final class GroupRequests {
                         new GroupId(request.getGroupId()),
                         offsets,
                         request.getValidateOnly(),
-                        requestId(request.getRequestId()))));
+                        Ids.uuid(request.getRequestId()))));
     }
 
     private static Optional<GroupRequest.MemberRef> member(String member, int epoch) {

@@ -22,6 +22,7 @@ import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.Origin;
 import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.transaction.Ids;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.FetchOffsetsRequest;
@@ -108,7 +109,7 @@ public final class Groups implements AutoCloseable {
                 var named = request.hasRequestId()
                         ? request
                         : request.toBuilder()
-                                .setRequestId(GroupRequests.bytes(UUID.randomUUID()))
+                                .setRequestId(Ids.bytes(UUID.randomUUID()))
                                 .build();
                 return named.hasTransaction()
                         ? confirmations

@@ -205,7 +205,7 @@ public final class Controllers implements MetadataListener {
         return all;
     }
 
-    synchronized Endpoint address(BrokerId controller) {
+    public synchronized Endpoint address(BrokerId controller) {
         return find(controller)
                 .orElseThrow(() -> new IllegalStateException("node " + controller + " is no controller any more"));
     }

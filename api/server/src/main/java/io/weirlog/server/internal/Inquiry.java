@@ -6,7 +6,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerServiceGrpc.BrokerServiceBlockingStub;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -109,7 +109,7 @@ public final class Inquiry {
         if (broker.id().equals(identity.nodeId())) {
             return new Answer.Given<>(own.get());
         }
-        var address = broker.endpoints().get(Broker.INTERNAL_LISTENER);
+        var address = broker.endpoints().get(ListenerNames.INTERNAL);
         if (address == null) {
             return new Answer.Silence<>();
         }

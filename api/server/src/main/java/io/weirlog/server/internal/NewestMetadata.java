@@ -112,7 +112,7 @@ public final class NewestMetadata {
                 .build();
         var answer = new CompletableFuture<MetadataIndexResponse>();
         try {
-            var stub = ControllerServiceGrpc.newStub(connections.channelTo(controllers, node))
+            var stub = ControllerServiceGrpc.newStub(connections.channel(controllers.address(node)))
                     .withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS);
             // The client's call that is being served may end before: others wait for the answer, too.
             Context.ROOT.run(() -> stub.metadataIndex(request, new StreamObserver<>() {

@@ -1,10 +1,8 @@
 package io.weirlog.server.internal;
 
-import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.channel.ChannelOption;
-import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.tls.NodeTls;
@@ -35,11 +33,6 @@ public final class NodeConnections implements AutoCloseable {
     public NodeConnections(NodeTls tls, Executor executor) {
         this.tls = tls;
         this.executor = executor;
-    }
-
-    /// The connection to a controller.
-    public Channel channelTo(Controllers controllers, BrokerId controller) {
-        return channel(controllers.address(controller));
     }
 
     public ManagedChannel channel(Endpoint node) {

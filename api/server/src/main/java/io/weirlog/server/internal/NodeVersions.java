@@ -7,8 +7,8 @@ import io.weirlog.internal.v1.DescribeNodeRequest;
 import io.weirlog.internal.v1.NodeServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.server.Broker;
 import io.weirlog.server.BuildInfo;
+import io.weirlog.server.ListenerNames;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,7 +47,7 @@ public final class NodeVersions {
     public CompletableFuture<Map<BrokerId, String>> ask(MetadataImage image) {
         var nodes = new TreeMap<>(controllers.addresses());
         for (var broker : image.brokers()) {
-            var address = broker.endpoints().get(Broker.INTERNAL_LISTENER);
+            var address = broker.endpoints().get(ListenerNames.INTERNAL);
             if (address != null) {
                 nodes.put(broker.id(), address);
             }

@@ -11,6 +11,7 @@ import io.weirlog.replication.partition.PartitionStatus;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.internal.ReplicaReport.End;
 import io.weirlog.server.internal.ReplicaReport.Outage;
+import io.weirlog.server.produce.AppendAnswers;
 import io.weirlog.server.produce.RefusedAppends;
 import io.weirlog.server.request.SlowestAppends;
 import io.weirlog.server.request.TopicLookup;
@@ -66,7 +67,8 @@ public final class OwnReplicas {
             // Where this broker has no replica, it may have refused appends all the same.
             var refused = image.topic(id.topicId())
                     .map(TopicImage::name)
-                    .flatMap(name -> appends.refused().of(name, id, topics));
+                    .flatMap(name ->
+                            appends.refused().of(id, last -> new AppendAnswers(topics).failure(name, id, last)));
             if (view.isPresent() || refused.isPresent()) {
                 reports.put(
                         id,

@@ -7,6 +7,7 @@ import io.weirlog.internal.v1.AwaitTopicRequest;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class TopicOpenings {
     }
 
     private boolean awaitElsewhere(BrokerId leader, TopicImage topic, long metadataIndex, Duration wait) {
-        var address = feed.image().broker(leader).map(image -> image.endpoints().get(Broker.INTERNAL_LISTENER));
+        var address = feed.image().broker(leader).map(image -> image.endpoints().get(ListenerNames.INTERNAL));
         if (address.isEmpty()) {
             return false;
         }

@@ -51,6 +51,7 @@ import io.weirlog.server.quota.Quotas;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.Arrivals;
 import io.weirlog.server.request.ClientConnections;
+import io.weirlog.server.request.MonitoringInterceptor;
 import io.weirlog.server.request.OpenStreams;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestWatch;
@@ -146,7 +147,7 @@ final class BrokerServices implements AutoCloseable {
         var memory = new RequestMemory(config.limits());
         var unread = RequestMemory.ofTheTransport(config.limits());
         var surroundings =
-                new ProducerApi.Surroundings(memory, storage.reserve(), watch, new RefusedAppends(), access.guard());
+                new BatchAppends.Dependencies(memory, storage.reserve(), watch, new RefusedAppends(), access.guard());
         var relay = parts.opened(new Relay(
                 identity,
                 metadata.tls(),
@@ -219,7 +220,9 @@ final class BrokerServices implements AutoCloseable {
         var quotas = parts.opened(new Quotas(System::nanoTime, registry));
         followers.add(quotas);
         var arrivals = new Arrivals(config.limits());
-        watch.measure(memory, arrivals, unread);
+        watch.measure("unread", unread::bytesInUse);
+        watch.measure("append", memory::bytesInUse);
+        watch.measure("arriving", arrivals::bytesInUse);
         var transactionApi = transactions.api(new ServiceLogs(producer, groups.port()), memory);
         var spread = new MetadataSpread(identity, metadata.feed(), metadata.connections(), executor);
         List<ServerServiceDefinition> services = List.of(
@@ -240,7 +243,7 @@ final class BrokerServices implements AutoCloseable {
         var guards = new ArrayList<ServerInterceptor>();
         guards.add(new ThrottledCalls(quotas, chargingThemselves(protocols), openStreams, executor));
         guards.addAll(access.doors());
-        guards.add(watch);
+        guards.add(new MonitoringInterceptor(watch, config.limits()));
         guards.add(connections);
         var opened = open(
                 ClientProtocols.grpc(config),
@@ -274,7 +277,8 @@ final class BrokerServices implements AutoCloseable {
                                     transactions.local()),
                             new ServedBroker.Bounds(
                                     connections, RequestMemory.ofTheTransport(config.limits()), memory, quotas),
-                            access,
+                            access.logins(),
+                            access.guard(),
                             new ServedBroker.Means(
                                     executor,
                                     relay.timers(),
@@ -340,7 +344,7 @@ final class BrokerServices implements AutoCloseable {
     private void openPorts(ClientProtocols.Protocol protocol, ServedBroker served) throws NodeStartException {
         var module = protocol.module();
         // All ports of a protocol share this memory.
-        served.means().requests().measure(module.name(), served.bounds().requests());
+        served.means().requests().measure(module.name(), served.bounds().requests()::bytesInUse);
         for (var port : protocol.ports()) {
             var opened = open(port, address -> module.open(address, served.at(port.listener())));
             LOG.info("{} is {}", port.title(), endpoint(port, opened));

@@ -10,8 +10,8 @@ import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.replication.directory.TimedStorage;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.Broker;
 import io.weirlog.server.DiskReserve;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.internal.NodeIdentity;
@@ -68,7 +68,7 @@ final class BrokerStorage implements AutoCloseable {
                     identity,
                     metadata.tls(),
                     id -> metadata.feed().image().broker(id),
-                    broker -> Optional.ofNullable(broker.endpoints().get(Broker.INTERNAL_LISTENER)),
+                    broker -> Optional.ofNullable(broker.endpoints().get(ListenerNames.INTERNAL)),
                     streamThreads,
                     NodeBroker.STORED_MESSAGE_BYTES_MAX,
                     buffers));

@@ -1,6 +1,6 @@
 package io.weirlog.server.node;
 
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
@@ -42,7 +42,7 @@ final class ClientProtocols {
     /// Every broker has this port, and opens it first.
     static Port grpc(NodeConfig config) {
         return new Port(
-                Broker.CLIENT_LISTENER,
+                ListenerNames.CLIENT,
                 "the port for gRPC clients",
                 config.network().clientPort(),
                 "--port or client.port",
@@ -78,7 +78,7 @@ final class ClientProtocols {
     private static Row kafka(NodeConfig.KafkaPort settings) {
         var ports = new ArrayList<Port>();
         ports.add(new Port(
-                Broker.KAFKA_LISTENER,
+                ListenerNames.KAFKA,
                 "the port for Kafka's clients",
                 settings.port(),
                 "kafka.port or --kafka",
@@ -86,13 +86,13 @@ final class ClientProtocols {
                 settings.advertisedPort()));
         settings.external()
                 .ifPresent(external -> ports.add(new Port(
-                        Broker.KAFKA_EXTERNAL_LISTENER,
+                        ListenerNames.KAFKA_EXTERNAL,
                         "the external port for Kafka's clients",
                         external.port(),
                         "kafka.external.port",
                         Optional.of(external.advertisedHost()),
                         external.advertisedPort())));
-        return new Row(Broker.KAFKA_LISTENER, "Kafka", List.copyOf(ports));
+        return new Row(ListenerNames.KAFKA, "Kafka", List.copyOf(ports));
     }
 
     private static NodeStartException missing(Row row) {

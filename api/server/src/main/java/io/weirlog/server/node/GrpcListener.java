@@ -18,7 +18,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.weirlog.replication.execution.CallerRunsExecutor;
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.Arrivals;
 import io.weirlog.server.request.ConnectedClients;
@@ -84,7 +84,7 @@ final class GrpcListener implements ClientListener {
                 .executor(executor)
                 .callExecutor(new ByMethod())
                 .addStreamTracerFactory(arrivals)
-                .addTransportFilter(Origin.recognizing(Broker.CLIENT_LISTENER, clients))
+                .addTransportFilter(Origin.recognizing(ListenerNames.CLIENT, clients))
                 .maxConcurrentCallsPerConnection(limits.clients().callsPerAddressMax() + REFUSED_CALLS_MAX)
                 .maxRstFramesPerWindow(CANCELLED_CALLS_MAX, CANCELLED_CALLS_SECONDS)
                 .maxInboundMessageSize(limits.maxRequestBytes() + ENVELOPE_BYTES)

@@ -8,6 +8,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.TopicSettings;
 import io.weirlog.server.config.ConfigKeys;
@@ -249,7 +250,7 @@ final class NodeBroker implements AutoCloseable {
 
     private BrokerRegistration registration(Endpoint internal) {
         var endpoints = new HashMap<>(services.endpoints());
-        endpoints.put(Broker.INTERNAL_LISTENER, internal);
+        endpoints.put(ListenerNames.INTERNAL, internal);
         return new BrokerRegistration(
                 config,
                 metadata.client(),

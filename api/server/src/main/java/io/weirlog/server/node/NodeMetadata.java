@@ -17,7 +17,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.admin.QuorumApi;
 import io.weirlog.server.config.NodeConfig;
@@ -296,7 +296,7 @@ final class NodeMetadata implements AutoCloseable {
         return controllers
                 .active()
                 .filter(active -> !active.equals(config.nodeId()))
-                .map(active -> QuorumServiceGrpc.newStub(connections.channelTo(controllers, active)));
+                .map(active -> QuorumServiceGrpc.newStub(connections.channel(controllers.address(active))));
     }
 
     /// The port for the other controllers, if this is one.
@@ -327,7 +327,7 @@ final class NodeMetadata implements AutoCloseable {
 
     /// Where other nodes reach that broker.
     Optional<Endpoint> internalAddress(BrokerId id) {
-        return feed.image().broker(id).map(found -> found.endpoints().get(Broker.INTERNAL_LISTENER));
+        return feed.image().broker(id).map(found -> found.endpoints().get(ListenerNames.INTERNAL));
     }
 
     /// Completes once this node's metadata include all that anybody was told of before the call.

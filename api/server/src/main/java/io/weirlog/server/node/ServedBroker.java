@@ -19,7 +19,6 @@ import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestWatch;
 import io.weirlog.server.request.Throttle;
 import io.weirlog.server.request.TopicLookup;
-import io.weirlog.server.security.AccessControl;
 import io.weirlog.server.security.Guard;
 import io.weirlog.server.security.Logins;
 import io.weirlog.server.transaction.LocalTransactions;
@@ -38,21 +37,12 @@ public record ServedBroker(
         TopicLookup topics,
         Entries entries,
         Bounds bounds,
-        AccessControl access,
+        Logins logins,
+        Guard guard,
         Means means) {
     /// The same broker for one of the protocol's ports.
     ServedBroker at(String otherListener) {
-        return new ServedBroker(otherListener, config, facts, topics, entries, bounds, access, means);
-    }
-
-    /// Finds out who a client is.
-    public Logins logins() {
-        return access.logins();
-    }
-
-    /// Says what a client may do.
-    public Guard guard() {
-        return access.guard();
+        return new ServedBroker(otherListener, config, facts, topics, entries, bounds, logins, guard, means);
     }
 
     /// Says how long a client's next request has to wait.

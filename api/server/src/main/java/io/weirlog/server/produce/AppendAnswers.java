@@ -23,14 +23,14 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Puts what became of an append into the contract's words.
-final class AppendAnswers {
+public final class AppendAnswers {
     private final TopicLookup topics;
     private volatile Leaders leaders;
 
     /// The leaders that answers have named: the same message for each until the metadata change.
     private record Leaders(MetadataImage image, Map<TopicPartition, Optional<Leader>> named) {}
 
-    AppendAnswers(TopicLookup topics) {
+    public AppendAnswers(TopicLookup topics) {
         this.topics = topics;
         this.leaders = new Leaders(topics.image(), new ConcurrentHashMap<>());
     }
@@ -46,6 +46,12 @@ final class AppendAnswers {
                         notAppended(id.partition(), problem(topic, id, refusal)).toBuilder();
                 };
         };
+    }
+
+    /// Returns the error that a client gets for this result, if it is one.
+    public Optional<Problem> failure(String topic, TopicPartition id, BatchOutcome outcome) {
+        var answer = answer(topic, id, new LeaderAnswer.Own(outcome));
+        return answer.hasFailure() ? Optional.of(answer.getFailure().getProblem()) : Optional.empty();
     }
 
     private io.weirlog.v1.AppendResult.Builder decided(String topic, TopicPartition id, AppendResult result) {

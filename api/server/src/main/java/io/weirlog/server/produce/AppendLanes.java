@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 
 /// The lanes of one stream, one for each partition that it has written to. Used by one thread at a time.
 final class AppendLanes implements AppendRoute {
-    private final LocalAppends local;
+    private final AppendRoute local;
     private final AppendPaths paths;
     private final Relay relay;
     private final Map<TopicPartition, AppendLane> lanes = new HashMap<>();
 
-    AppendLanes(LocalAppends local, AppendPaths paths, Relay relay) {
+    AppendLanes(AppendRoute local, AppendPaths paths, Relay relay) {
         this.local = local;
         this.paths = paths;
         this.relay = relay;

@@ -4,6 +4,12 @@ import java.util.function.Consumer;
 
 /// Takes appends to the leaders of their partitions.
 interface AppendRoute extends AutoCloseable {
+    /// Returns the route into this broker's own partitions, which forwards nothing.
+    static AppendRoute of(LocalAppends local) {
+        return (batch, _, answers) ->
+                local.append(batch, batch.append().batch(), outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
+    }
+
     /// Takes the batch over.
     ///
     /// @param leaderOnly whether this broker is to refuse it if it does not lead the partition

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 /// Gives each writer its route: only into this broker's own partitions, or to every leader.
 final class AppendRoutes implements AutoCloseable {
     private final LocalAppends local;
+    private final AppendRoute direct;
     private final Optional<AppendPaths.Means> means;
     /// What all single appends share: they have no order among themselves.
     private final Optional<AppendPaths> ofSingles;
@@ -15,6 +16,7 @@ final class AppendRoutes implements AutoCloseable {
     /// @param means of passing on; empty: nothing is passed on
     AppendRoutes(LocalAppends local, Optional<AppendPaths.Means> means) {
         this.local = local;
+        this.direct = AppendRoute.of(local);
         this.means = means;
         this.ofSingles = means.map(given -> new AppendPaths(local, given, RelayedRpc.APPEND, "relay", Context.ROOT));
     }
@@ -22,14 +24,14 @@ final class AppendRoutes implements AutoCloseable {
     /// For the appends of one Append call, made in that call: its deadline is theirs.
     AppendRoute ofOne() {
         if (ofSingles.isEmpty()) {
-            return local;
+            return direct;
         }
         var paths = ofSingles.get();
         var deadline = Context.current().getDeadline();
         var leftNanos = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
         return (batch, leaderOnly, answers) -> {
             if (leaderOnly) {
-                local.append(batch, true, answers);
+                direct.append(batch, true, answers);
             } else {
                 var now = paths.nanoTime();
                 var hurried = leftNanos < batch.append().deadlineNanos() - now;
@@ -43,9 +45,9 @@ final class AppendRoutes implements AutoCloseable {
     AppendRoute ofStream(String clientId) {
         return means.<AppendRoute>map(given -> {
                     var paths = new AppendPaths(local, given, RelayedRpc.PRODUCE, clientId, Context.current());
-                    return new AppendLanes(local, paths, given.relay());
+                    return new AppendLanes(direct, paths, given.relay());
                 })
-                .orElse(local);
+                .orElse(direct);
     }
 
     @Override

@@ -8,11 +8,13 @@ import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.DiskReserve;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.TopicSettings;
 import io.weirlog.server.produce.BatchChecks.Shortage;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
+import io.weirlog.server.request.RequestWatch;
 import io.weirlog.server.security.Guard;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.ReceivedPayload;
@@ -36,12 +38,18 @@ public final class BatchAppends {
     private final RefusedAppends refused;
     private final Guard guard;
 
+    /// The parts that the appends of all clients share.
+    ///
+    /// @param guard authorizes the producer ids of batches
+    public record Dependencies(
+            RequestMemory memory, DiskReserve disk, RequestWatch watch, RefusedAppends refused, Guard guard) {}
+
     /// @param transactions asked before a batch begins a transaction in its partition
     public BatchAppends(
             MetadataFeed metadata,
             TopicSettings settings,
             ReplicaManager partitions,
-            ProducerApi.Surroundings surroundings,
+            Dependencies surroundings,
             OpenTransactions transactions) {
         this.metadata = metadata;
         this.settings = settings;

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Appends to the partitions that this broker leads; the others are refused.
-final class LocalAppends implements AppendRoute {
+final class LocalAppends {
     private static final AppendResult NOT_LEADER =
             new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(0)));
 
@@ -33,7 +33,7 @@ final class LocalAppends implements AppendRoute {
     LocalAppends(
             MetadataFeed metadata,
             ReplicaManager partitions,
-            ProducerApi.Surroundings surroundings,
+            BatchAppends.Dependencies surroundings,
             OpenTransactions transactions) {
         this.metadata = metadata;
         this.partitions = partitions;
@@ -43,11 +43,6 @@ final class LocalAppends implements AppendRoute {
         this.transactions = transactions;
         this.refused = surroundings.refused();
         this.exclusiveTransactions = surroundings.guard().enforces();
-    }
-
-    @Override
-    public void append(CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers) {
-        append(batch, batch.append().batch(), outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
     }
 
     /// @param bytes the append's, or another owner of the same: closed as soon as they are not needed any more

@@ -6,16 +6,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.DiskReserve;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.TopicSettings;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.OpenStreams;
 import io.weirlog.server.request.Origin;
-import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestWatch;
 import io.weirlog.server.request.TopicLookup;
-import io.weirlog.server.security.Guard;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.AppendResult;
@@ -39,17 +36,6 @@ public final class ProducerApi implements AutoCloseable {
     private final ProducerInits inits;
     private final AppendRoutes routes;
     private final RequestWatch watch;
-
-    /// What the appends of all clients share.
-    ///
-    /// @param refused notes what is turned away
-    /// @param guard judges the producer ids of batches
-    public record Surroundings(
-            RequestMemory memory, DiskReserve disk, RequestWatch watch, RefusedAppends refused, Guard guard) {
-        public Surroundings(RequestMemory memory, DiskReserve disk, RequestWatch watch) {
-            this(memory, disk, watch, new RefusedAppends(), Guard.OPEN);
-        }
-    }
 
     /// @param relay the way to other leaders; empty where other brokers call: what they send goes no further
     public ProducerApi(

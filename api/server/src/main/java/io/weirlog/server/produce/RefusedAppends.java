@@ -3,12 +3,13 @@ package io.weirlog.server.produce;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /// The latest appends to each partition that this broker turned away, or could not bring to an end, whatever protocol
 /// they came in. So somebody who asks later why they were refused gets the same answer as their clients.
@@ -55,26 +56,18 @@ public final class RefusedAppends {
         };
     }
 
-    /// Those of the last minutes.
+    /// Returns the refusals of the last minutes.
     ///
-    /// @param topic the partition's
-    public Optional<Refusals> of(String topic, TopicPartition id, TopicLookup topics) {
+    /// @param problems returns the error that a client gets for a refusal
+    public Optional<Refusals> of(TopicPartition id, Function<BatchOutcome, Optional<Problem>> problems) {
         return Optional.ofNullable(noted.get(id))
                 .filter(one -> System.currentTimeMillis() - one.lastMillis() <= GAP_MILLIS_MAX)
-                .flatMap(one -> told(topic, id, topics, one));
-    }
-
-    private static Optional<Refusals> told(String topic, TopicPartition id, TopicLookup topics, Noted one) {
-        var answer = new AppendAnswers(topics).answer(topic, id, new LeaderAnswer.Own(one.last()));
-        if (!answer.hasFailure()) {
-            return Optional.empty();
-        }
-        var problem = answer.getFailure().getProblem();
-        return Optional.of(new Refusals(
-                one.count(),
-                Instant.ofEpochMilli(one.firstMillis()),
-                Instant.ofEpochMilli(one.lastMillis()),
-                problem.getReason().name().replaceFirst("^ERROR_REASON_", ""),
-                problem.getMessage()));
+                .flatMap(one -> problems.apply(one.last())
+                        .map(problem -> new Refusals(
+                                one.count(),
+                                Instant.ofEpochMilli(one.firstMillis()),
+                                Instant.ofEpochMilli(one.lastMillis()),
+                                problem.getReason().name().replaceFirst("^ERROR_REASON_", ""),
+                                problem.getMessage())));
     }
 }

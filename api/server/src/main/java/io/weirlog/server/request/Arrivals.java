@@ -77,7 +77,7 @@ public final class Arrivals extends ServerStreamTracer.Factory {
     }
 
     /// What is taken now.
-    long bytesInUse() {
+    public long bytesInUse() {
         return memory.bytesInUse();
     }
 

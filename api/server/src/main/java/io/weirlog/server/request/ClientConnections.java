@@ -5,11 +5,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.wire.Problems;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -133,10 +135,20 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
             var peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
             var limit = peer == null ? null : told.get(peer);
             if (limit != null) {
-                return RequestWatch.refuse(call, limit);
+                return refuse(call, limit);
             }
         }
         return next.startCall(call, headers);
+    }
+
+    /// Closes the call with `OVERLOADED`, so that the client retries a little later.
+    ///
+    /// @param limit that is reached
+    static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, String limit) {
+        var refusal = Problems.toStatus(ServerProblems.overloaded(limit));
+        var trailers = Status.trailersFromThrowable(refusal);
+        call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
+        return new ServerCall.Listener<>() {};
     }
 
     private static String host(Optional<SocketAddress> peer) {

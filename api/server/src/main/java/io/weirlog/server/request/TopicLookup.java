@@ -14,7 +14,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
@@ -222,12 +222,12 @@ public final class TopicLookup {
     }
 
     private String clientAddress(BrokerId id) {
-        return endpoint(id, Broker.CLIENT_LISTENER).map(Endpoint::toString).orElse("");
+        return endpoint(id, ListenerNames.CLIENT).map(Endpoint::toString).orElse("");
     }
 
     /// "host:port" of the broker's client listener.
     public static String clientAddress(BrokerImage broker) {
-        var endpoint = broker.endpoints().get(Broker.CLIENT_LISTENER);
+        var endpoint = broker.endpoints().get(ListenerNames.CLIENT);
         return endpoint == null ? "" : endpoint.toString();
     }
 

@@ -45,13 +45,6 @@ final class Descriptions {
         return message.build();
     }
 
-    /// Names a partition in messages: by its topic's name, unless the topic is gone.
-    static String name(TopicPartition partition, MetadataImage image) {
-        return image.topic(partition.topicId())
-                .map(topic -> "partition " + partition.partition() + " of topic '" + topic.name() + "'")
-                .orElseGet(() -> "partition " + partition.partition() + " of the topic with id " + partition.topicId());
-    }
-
     private static Collection<TopicPartition> partitions(Phase phase) {
         return switch (phase) {
             case Phase.Idle _ -> List.of();

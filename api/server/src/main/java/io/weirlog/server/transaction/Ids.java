@@ -7,22 +7,22 @@ import java.util.Optional;
 import java.util.UUID;
 
 /// Ids of 16 bytes, most significant first, as messages and records carry them.
-final class Ids {
+public final class Ids {
     private Ids() {}
 
-    static ByteString bytes(UUID id) {
+    public static ByteString bytes(UUID id) {
         return ByteString.copyFrom(new TopicId(id).toBytes());
     }
 
     /// Empty unless it has 16 bytes.
-    static Optional<UUID> uuid(ByteString bytes) {
+    public static Optional<UUID> uuid(ByteString bytes) {
         return bytes.size() == TopicId.BYTES
                 ? Optional.of(TopicId.fromBytes(bytes.toByteArray()).value())
                 : Optional.empty();
     }
 
     /// Empty if there can be no such partition.
-    static Optional<TopicPartition> partition(ByteString topicId, int number) {
+    public static Optional<TopicPartition> partition(ByteString topicId, int number) {
         return number < 0 ? Optional.empty() : uuid(topicId).map(id -> new TopicPartition(new TopicId(id), number));
     }
 }

@@ -44,7 +44,7 @@ final class RelayedMarkers implements MarkerLeaders {
 
     @Override
     public String name(TopicPartition partition) {
-        return Descriptions.name(partition, topics.image());
+        return TransactionProblems.name(partition, topics.image());
     }
 
     static Place place(TopicPartition partition, MetadataImage image) {

@@ -56,7 +56,7 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
 
         @Override
         public String name(TopicPartition partition) {
-            return Descriptions.name(partition, image);
+            return TransactionProblems.name(partition, image);
         }
     }
 

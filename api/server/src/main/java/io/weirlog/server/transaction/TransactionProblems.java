@@ -1,6 +1,8 @@
 package io.weirlog.server.transaction;
 
 import io.grpc.Status;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.request.ServerProblems;
 import io.weirlog.server.transaction.core.TransactionReply;
@@ -174,5 +176,12 @@ public final class TransactionProblems {
         return ServerProblems.unsupported(
                 "%s need feature level %d, and the cluster works at %d: once all nodes run a version that supports it, raise the level with: weirlog cluster upgrade"
                         .formatted(what, feature.since(), featureLevel));
+    }
+
+    /// Names a partition in messages: by its topic's name, unless the topic is gone.
+    static String name(TopicPartition partition, MetadataImage image) {
+        return image.topic(partition.topicId())
+                .map(topic -> "partition " + partition.partition() + " of topic '" + topic.name() + "'")
+                .orElseGet(() -> "partition " + partition.partition() + " of the topic with id " + partition.topicId());
     }
 }

@@ -43,7 +43,7 @@ final class WriteAdmission {
         return waiting.getOrDefault(id, 0) < WAITING_MAX
                 ? Optional.empty()
                 : Optional.of(ServerProblems.overloaded(
-                        WAITING_MAX + " Writes that wait for " + Descriptions.name(id, image)));
+                        WAITING_MAX + " Writes that wait for " + TransactionProblems.name(id, image)));
     }
 
     /// Counts a Write as waiting for the partition until `step` completes, and returns `step`.

@@ -3,6 +3,8 @@ package io.weirlog.server.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.coordinator.Moment;
+import io.weirlog.server.coordinator.RequestNumber;
 import io.weirlog.server.group.core.ClassicRequest;
 import io.weirlog.server.group.core.ClassicTerms;
 import io.weirlog.server.group.core.GroupConfig;
@@ -12,10 +14,8 @@ import io.weirlog.server.group.core.GroupMachine;
 import io.weirlog.server.group.core.GroupRequest;
 import io.weirlog.server.group.core.InstanceId;
 import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.group.core.Now;
 import io.weirlog.server.group.core.OpaqueBytes;
 import io.weirlog.server.group.core.Outcome;
-import io.weirlog.server.group.core.Ticket;
 import io.weirlog.server.group.core.Topics;
 import io.weirlog.v1.GroupState;
 import io.weirlog.v1.Leader;
@@ -33,7 +33,7 @@ class GroupResponsesTest {
             new GroupMachine(GroupConfig.DEFAULT.withInitialRebalanceMillis(0), GroupConfig.DEFAULT::memoryBytes);
 
     private Outcome.Answer ask(GroupRequest request) {
-        return machine.step(new GroupEvent.Requested(new Now(2_000, 2_000), new Ticket(1), request))
+        return machine.step(new GroupEvent.Requested(new Moment(2_000, 2_000), new RequestNumber(1), request))
                 .answers()
                 .getFirst();
     }
@@ -41,8 +41,8 @@ class GroupResponsesTest {
     /// `weirlog group describe` shows Kafka's clients too.
     @Test
     void classicMembersAreDescribed() {
-        machine.step(new GroupEvent.Loaded(new Now(1_000, 1_000)));
-        machine.step(new GroupEvent.TopicsChanged(new Now(1_000, 1_000), new Topics(1, Map.of())));
+        machine.step(new GroupEvent.Loaded(new Moment(1_000, 1_000)));
+        machine.step(new GroupEvent.TopicsChanged(new Moment(1_000, 1_000), new Topics(1, Map.of())));
         var terms = new ClassicTerms(
                 Optional.of(new InstanceId("host-1")),
                 "app",

@@ -24,6 +24,7 @@ import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.TopicLookup;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.server.transaction.Ids;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.ErrorReason;
@@ -207,7 +208,7 @@ class RepeatedRequestsTest {
         var resets = new OffsetResets(broker.topics(), calls, RepeatedRequestsTest::ends, InstantSource.system());
         var shift = SetOffsetsRequest.newBuilder()
                 .setGroupId(GROUP)
-                .setRequestId(GroupRequests.bytes(new UUID(1, 2)))
+                .setRequestId(Ids.bytes(new UUID(1, 2)))
                 .addOffsets(OffsetReset.newBuilder().setTopic(TOPIC).setShiftBy(-100))
                 .build();
         broker.faults().losesNextAnswer.set(true);

@@ -13,7 +13,7 @@ import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.server.Broker;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
@@ -70,7 +70,7 @@ class BrokerRegistrationTest {
                 client,
                 metadataIndex::get,
                 UUID.randomUUID(),
-                Map.of(Broker.CLIENT_LISTENER, new Endpoint("127.0.0.1", 7171)),
+                Map.of(ListenerNames.CLIENT, new Endpoint("127.0.0.1", 7171)),
                 List.of(),
                 Map.of(),
                 Optional.empty(),

@@ -125,7 +125,7 @@ class ArrivalsTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         NodeTls.off(registry).clientPort(connections, arrivals))
                 .addStreamTracerFactory(arrivals)
-                .intercept(watch)
+                .intercept(new MonitoringInterceptor(watch, limits))
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .addService(new Answering())
                 .addService(new Silent())

@@ -60,6 +60,8 @@ class OriginTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final RequestWatch watch = new RequestWatch(
             new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
+    private final MonitoringInterceptor interceptor = new MonitoringInterceptor(
+            watch, NodeConfig.embedded(Path.of("unused")).limits());
     private final List<AutoCloseable> open = new ArrayList<>(List.of(watch));
 
     /// For whom calls were served.
@@ -138,7 +140,7 @@ class OriginTest {
                 NettyServerBuilder.forAddress(loopback(), tls.clientPort(connections, new Arrivals(limits)))
                         .addTransportFilter(Origin.recognizing("client", new ConnectedClients())),
                 new Noting(),
-                watch);
+                interceptor);
 
         var alice = ask(channel(server, authority.client("alice")), Origin.onBehalfOf(OTHER));
         assertEquals(new Principal.Certificate("CN=alice"), alice.principal());
@@ -186,7 +188,7 @@ class OriginTest {
                         answer(response);
                     }
                 },
-                watch);
+                interceptor);
         var asker = ask(channel(first));
         answered.complete(null);
         assertEquals(asker, served.poll(MAX_SECONDS, TimeUnit.SECONDS));
@@ -196,7 +198,7 @@ class OriginTest {
     @Test
     void aCallWithinTheProcessIsMadeForAClientOfAnotherListener() throws Exception {
         var name = InProcessServerBuilder.generateName();
-        var _ = started(InProcessServerBuilder.forName(name), new Noting(), watch);
+        var _ = started(InProcessServerBuilder.forName(name), new Noting(), interceptor);
         var channel = opened(InProcessChannelBuilder.forName(name).build());
         assertEquals(OTHER, ask(channel, Origin.onBehalfOf(OTHER)));
         assertEquals(new Principal.Anonymous(), ask(channel).principal());

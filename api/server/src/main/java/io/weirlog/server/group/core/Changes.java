@@ -1,5 +1,7 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -8,7 +10,7 @@ import java.util.TreeSet;
 /// What one step does: each record is applied as it is put out, by the same code as in a replay.
 final class Changes {
     private final GroupStore store;
-    private final Now now;
+    private final Moment now;
     private final Caller caller;
     private final List<List<GroupRecord>> parts = new ArrayList<>();
     private List<GroupRecord> part = new ArrayList<>();
@@ -16,13 +18,13 @@ final class Changes {
     private final List<Outcome.Answer> answers = new ArrayList<>();
     private final NavigableSet<MemberKey> touched = new TreeSet<>();
 
-    Changes(GroupStore store, Now now, Caller caller) {
+    Changes(GroupStore store, Moment now, Caller caller) {
         this.caller = caller;
         this.store = store;
         this.now = now;
     }
 
-    Now now() {
+    Moment now() {
         return now;
     }
 
@@ -61,7 +63,7 @@ final class Changes {
         }
     }
 
-    void answer(Ticket ticket, GroupReply reply) {
+    void answer(RequestNumber ticket, GroupReply reply) {
         answers.add(new Outcome.Answer(ticket, reply));
     }
 

@@ -1,5 +1,7 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
+import io.weirlog.server.coordinator.RequestNumber;
 import io.weirlog.server.group.core.ClassicReply.State;
 import java.util.Collection;
 import java.util.List;
@@ -59,7 +61,7 @@ final class ClassicGroup {
     }
 
     /// To be called first where the log says that the group had members.
-    void awaitReturn(Now now) {
+    void awaitReturn(Moment now) {
         generation = meta().epoch();
         state = State.PREPARING_REBALANCE;
         joinPhase.beginReturn(meta().classicMembers(), storedSessionMillis(), now);
@@ -117,7 +119,7 @@ final class ClassicGroup {
     /// Who has still to join again, while that is waited for.
     ///
     /// @param namedMax so many are named
-    GroupDelay.Joining joining(int namedMax, Now now) {
+    GroupDelay.Joining joining(int namedMax, Moment now) {
         return new GroupDelay.Joining(
                 rebalanceReason,
                 members.those(ClassicMember::isJoining).size(),
@@ -140,7 +142,7 @@ final class ClassicGroup {
     }
 
     /// Whether a member that asks has to join again.
-    boolean callsMembers(Now now) {
+    boolean callsMembers(Moment now) {
         return state == State.PREPARING_REBALANCE && !joinPhase.awaitsReturn(now);
     }
 
@@ -149,13 +151,13 @@ final class ClassicGroup {
         return isReturning() || !members.isEmpty();
     }
 
-    void add(ClassicMember member, Now now) {
+    void add(ClassicMember member, Moment now) {
         members.add(member);
         joinPhase.newcomer(now);
     }
 
     /// One that the last coordinator had has come, or will not come any more.
-    void returned(MemberId member, Now now) {
+    void returned(MemberId member, Moment now) {
         joinPhase.returned(member, now);
     }
 
@@ -199,7 +201,7 @@ final class ClassicGroup {
     }
 
     /// Why this is no member in the present generation; empty if it is, and has been heard of.
-    Optional<GroupReply.Refused> stranger(ClassicRequest.Ref ref, Now now) {
+    Optional<GroupReply.Refused> stranger(ClassicRequest.Ref ref, Moment now) {
         var replaced = replaced(ref.member(), ref.instance());
         if (replaced.isPresent()) {
             return replaced;
@@ -242,7 +244,7 @@ final class ClassicGroup {
     }
 
     /// A member asks for its assignment, which waits for the leader's. Empty if the answer does, too.
-    Optional<GroupReply> sync(Ticket ticket, ClassicRequest.Sync sync, Changes changes) {
+    Optional<GroupReply> sync(RequestNumber ticket, ClassicRequest.Sync sync, Changes changes) {
         if (state == State.PREPARING_REBALANCE) {
             return Optional.of(ClassicRefusals.rebalancing(id));
         }

@@ -1,5 +1,7 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
+import io.weirlog.server.coordinator.RequestNumber;
 import io.weirlog.server.coordinator.Timetable;
 import io.weirlog.server.group.core.ClassicReply.State;
 import java.util.List;
@@ -29,7 +31,7 @@ final class ClassicGroups {
     }
 
     /// A new coordinator waits for the members that the last one had.
-    void begin(Now now) {
+    void begin(Moment now) {
         store.groups().values().stream()
                 .filter(group -> group.members().isEmpty() && group.meta().hasMembers())
                 .forEach(group -> {
@@ -116,7 +118,7 @@ final class ClassicGroups {
     }
 
     /// The answer, or empty if it waits.
-    Optional<GroupReply> join(Ticket ticket, ClassicRequest.Join join, Changes changes) {
+    Optional<GroupReply> join(RequestNumber ticket, ClassicRequest.Join join, Changes changes) {
         var id = join.group();
         if (hasOtherMembers(id)) {
             return Optional.of(ClassicRefusals.otherKind(id));
@@ -148,7 +150,7 @@ final class ClassicGroups {
     }
 
     /// The answer, or empty if it waits for the leader's assignments.
-    Optional<GroupReply> sync(Ticket ticket, ClassicRequest.Sync sync, Changes changes) {
+    Optional<GroupReply> sync(RequestNumber ticket, ClassicRequest.Sync sync, Changes changes) {
         return askAs(
                 sync.member(),
                 sync.group(),

@@ -1,5 +1,6 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.RequestNumber;
 import io.weirlog.server.group.core.ClassicReply.State;
 import io.weirlog.server.group.core.ClassicRequest.IdSource;
 import java.util.Optional;
@@ -8,12 +9,12 @@ import java.util.Optional;
 final class ClassicJoin {
     private final ClassicGroup group;
     private final ClassicMembers members;
-    private final Ticket ticket;
+    private final RequestNumber ticket;
     private final ClassicRequest.Join join;
     private final Rules rules;
     private final Changes changes;
 
-    ClassicJoin(ClassicGroup group, Ticket ticket, ClassicRequest.Join join, Rules rules, Changes changes) {
+    ClassicJoin(ClassicGroup group, RequestNumber ticket, ClassicRequest.Join join, Rules rules, Changes changes) {
         this.group = group;
         this.members = group.members();
         this.ticket = ticket;

@@ -1,5 +1,7 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -24,7 +26,7 @@ final class ClassicMember {
         ASSIGNMENT
     }
 
-    private record Waiting(For what, Ticket ticket) {}
+    private record Waiting(For what, RequestNumber ticket) {}
 
     ClassicMember(MemberId id, ClassicTerms terms, long nowMillis) {
         this.id = id;
@@ -108,12 +110,12 @@ final class ClassicMember {
     }
 
     /// Its Join waits for the next generation.
-    void awaitGeneration(Ticket ticket, Changes changes) {
+    void awaitGeneration(RequestNumber ticket, Changes changes) {
         await(new Waiting(For.GENERATION, ticket), changes);
     }
 
     /// Its Sync waits for the leader's.
-    void awaitAssignment(Ticket ticket, Changes changes) {
+    void awaitAssignment(RequestNumber ticket, Changes changes) {
         await(new Waiting(For.ASSIGNMENT, ticket), changes);
     }
 
@@ -138,11 +140,11 @@ final class ClassicMember {
         waiting = Optional.empty();
     }
 
-    void heard(Now now) {
+    void heard(Moment now) {
         heardAtMillis = now.monotonicMillis();
     }
 
-    long silentMillis(Now now) {
+    long silentMillis(Moment now) {
         return now.monotonicMillis() - heardAtMillis;
     }
 
@@ -155,7 +157,7 @@ final class ClassicMember {
     }
 
     /// Looks for the member. Returns whether it has been silent for too long.
-    boolean isGone(Now now) {
+    boolean isGone(Moment now) {
         var patience = patienceMillis();
         return patience.isPresent()
                 && lookout.look(heardAtMillis + patience.getAsInt(), patience.getAsInt(), now.monotonicMillis());

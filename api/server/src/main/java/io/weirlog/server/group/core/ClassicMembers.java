@@ -1,6 +1,7 @@
 package io.weirlog.server.group.core;
 
 import io.weirlog.common.InvariantViolation;
+import io.weirlog.server.coordinator.Moment;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -73,7 +74,7 @@ final class ClassicMembers {
         return members.size() + expected.size() >= membersMax;
     }
 
-    void expect(MemberId id, int sessionMillis, Now now) {
+    void expect(MemberId id, int sessionMillis, Moment now) {
         var awaitedMillis = Math.min(sessionMillis, GroupConfig.CONFIRM_MILLIS_MAX);
         expected.put(id, new Expected(now.monotonicMillis() + awaitedMillis, now.monotonicMillis() + sessionMillis));
     }
@@ -98,7 +99,7 @@ final class ClassicMembers {
         return expected.remove(id) != null;
     }
 
-    void forgetOverdue(Now now) {
+    void forgetOverdue(Moment now) {
         expected.values().removeIf(one -> one.untilMillis() <= now.monotonicMillis());
     }
 
@@ -144,7 +145,7 @@ final class ClassicMembers {
                 .toList();
     }
 
-    List<ClassicReply.MemberDescription> described(String protocol, Now now) {
+    List<ClassicReply.MemberDescription> described(String protocol, Moment now) {
         return members.values().stream()
                 .map(member -> new ClassicReply.MemberDescription(
                         member.id(),

@@ -1,6 +1,7 @@
 package io.weirlog.server.group.core;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -35,7 +36,7 @@ final class Descriptions {
         this.toRegroup = toRegroup;
     }
 
-    GroupReply describe(GroupId id, Now now) {
+    GroupReply describe(GroupId id, Moment now) {
         var classicGroup = classic.living(id);
         if (store.group(id).isEmpty() && classicGroup.isEmpty()) {
             return Offsets.unknownGroup(id);
@@ -103,7 +104,7 @@ final class Descriptions {
                 group.id(), state, group.members().size(), group.meta().epoch(), Optional.empty());
     }
 
-    private static List<GroupDelay> delays(ClassicGroup group, Now now) {
+    private static List<GroupDelay> delays(ClassicGroup group, Moment now) {
         return switch (group.state()) {
             case PREPARING_REBALANCE -> List.of(group.joining(NAMED_MAX, now));
             case COMPLETING_REBALANCE ->
@@ -117,7 +118,7 @@ final class Descriptions {
     }
 
     /// Those who have to let go come first: the others wait for them.
-    private List<GroupDelay> delays(Group group, List<MemberId> unsettled, Now now) {
+    private List<GroupDelay> delays(Group group, List<MemberId> unsettled, Moment now) {
         var delays = new ArrayList<GroupDelay>();
         if (toRegroup.contains(group.id())) {
             delays.add(new GroupDelay.Regrouping());
@@ -133,7 +134,7 @@ final class Descriptions {
         return delays;
     }
 
-    private Optional<GroupDelay> revoking(Group group, MemberId member, Now now) {
+    private Optional<GroupDelay> revoking(Group group, MemberId member, Moment now) {
         var current = group.assignment(member);
         if (current.revoking().isEmpty()) {
             return Optional.empty();

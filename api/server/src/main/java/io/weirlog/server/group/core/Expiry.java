@@ -1,6 +1,7 @@
 package io.weirlog.server.group.core;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -37,7 +38,7 @@ final class Expiry {
         this.rules = rules;
     }
 
-    void begin(Now now) {
+    void begin(Moment now) {
         nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
         calmUntilMillis = now.monotonicMillis();
         wallAheadMillis = now.wallMillis() - now.monotonicMillis();
@@ -62,7 +63,7 @@ final class Expiry {
         }
     }
 
-    private void watchClock(Now now) {
+    private void watchClock(Moment now) {
         var ahead = now.wallMillis() - now.monotonicMillis();
         if (Math.abs(ahead - wallAheadMillis) >= GroupConfig.CLOCK_STEP_MILLIS) {
             calmUntilMillis = now.monotonicMillis() + GroupConfig.EXPIRY_CALM_MILLIS;

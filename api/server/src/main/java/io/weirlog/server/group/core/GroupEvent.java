@@ -1,18 +1,21 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
+import io.weirlog.server.coordinator.RequestNumber;
+
 /// What happens to the machine.
 public sealed interface GroupEvent {
-    Now now();
+    Moment now();
 
     /// All records of the log have been replayed, and this coordinator is its leader. All members count as heard of
     /// now.
-    record Loaded(Now now) implements GroupEvent {}
+    record Loaded(Moment now) implements GroupEvent {}
 
     /// The first topics, or other ones. Older ones than the records know of are passed over.
-    record TopicsChanged(Now now, Topics topics) implements GroupEvent {}
+    record TopicsChanged(Moment now, Topics topics) implements GroupEvent {}
 
     /// Time has come to [GroupMachine#nextTickMillis].
-    record Tick(Now now) implements GroupEvent {}
+    record Tick(Moment now) implements GroupEvent {}
 
-    record Requested(Now now, Ticket ticket, GroupRequest request) implements GroupEvent {}
+    record Requested(Moment now, RequestNumber ticket, GroupRequest request) implements GroupEvent {}
 }

@@ -2,6 +2,7 @@ package io.weirlog.server.group.core;
 
 import io.weirlog.server.coordinator.MemoryBudget;
 import io.weirlog.server.coordinator.MemoryShares;
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -165,7 +166,7 @@ public final class GroupMachine {
         }
     }
 
-    private Optional<GroupReply> answer(Ticket ticket, GroupRequest request, Changes changes) {
+    private Optional<GroupReply> answer(RequestNumber ticket, GroupRequest request, Changes changes) {
         if (!isReady()) {
             return Optional.of(RequestChecks.refused(
                     RefusalReason.COORDINATOR_LOADING,
@@ -195,7 +196,7 @@ public final class GroupMachine {
         };
     }
 
-    private Optional<GroupReply> answer(Ticket ticket, ClassicRequest request, Changes changes) {
+    private Optional<GroupReply> answer(RequestNumber ticket, ClassicRequest request, Changes changes) {
         return switch (request) {
             case ClassicRequest.Join join -> classic.join(ticket, join, changes);
             case ClassicRequest.Sync sync -> classic.sync(ticket, sync, changes);

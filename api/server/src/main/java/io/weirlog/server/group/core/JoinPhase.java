@@ -1,5 +1,6 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -30,7 +31,7 @@ final class JoinPhase {
     }
 
     /// @param wasEmpty then members that start together join one generation
-    void begin(boolean wasEmpty, Now now) {
+    void begin(boolean wasEmpty, Moment now) {
         isGathering = wasEmpty;
         sinceMillis = now.monotonicMillis();
         notBeforeMillis = sinceMillis;
@@ -40,7 +41,7 @@ final class JoinPhase {
     ///
     /// @param formerCount how many there were; 0 if that is not known
     /// @param sessionMillis the longest of their session timeouts
-    void beginReturn(int formerCount, int sessionMillis, Now now) {
+    void beginReturn(int formerCount, int sessionMillis, Moment now) {
         begin(true, now);
         isReturning = true;
         formerMembers = formerCount;
@@ -48,7 +49,7 @@ final class JoinPhase {
     }
 
     /// A former member has come, or will not come any more.
-    void returned(MemberId member, Now now) {
+    void returned(MemberId member, Moment now) {
         if (isReturning && returned.size() < formerMembers) {
             returned.add(member);
             if (returned.size() == formerMembers) {
@@ -62,19 +63,19 @@ final class JoinPhase {
     }
 
     /// Whether members may go on as they are: others have to come before it is of use to join again.
-    boolean awaitsReturn(Now now) {
+    boolean awaitsReturn(Moment now) {
         return isReturning && now.monotonicMillis() < returnEndMillis;
     }
 
     /// Somebody has joined who was no member.
-    void newcomer(Now now) {
+    void newcomer(Moment now) {
         if (isGathering) {
             notBeforeMillis = Math.max(notBeforeMillis, now.monotonicMillis() + config.initialRebalanceMillis());
         }
     }
 
     /// Nobody who could go on has joined, but static members may do so until their sessions are over.
-    void prolong(Now now) {
+    void prolong(Moment now) {
         end();
         sinceMillis = now.monotonicMillis();
     }
@@ -84,11 +85,11 @@ final class JoinPhase {
         returned.clear();
     }
 
-    long lastsMillis(Now now) {
+    long lastsMillis(Moment now) {
         return now.monotonicMillis() - sinceMillis;
     }
 
-    boolean isOver(Now now) {
+    boolean isOver(Moment now) {
         return now.monotonicMillis() >= endMillis();
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -39,25 +40,25 @@ final class MemberWatch {
     }
 
     /// The member is there. Returns what it is to know.
-    GroupReply.Membership heard(MemberKey key, Now now) {
+    GroupReply.Membership heard(MemberKey key, Moment now) {
         sessions.getOrBegin(key, now.monotonicMillis()).heard(now.monotonicMillis());
         schedule(key);
         return state(key, now);
     }
 
-    long silentMillis(MemberKey key, Now now) {
+    long silentMillis(MemberKey key, Moment now) {
         return sessions.getOrBegin(key, now.monotonicMillis()).silentMillis(now.monotonicMillis());
     }
 
     /// How long the member has not acknowledged what was revoked; empty if nothing is.
-    OptionalLong heldMillis(MemberKey key, Now now) {
+    OptionalLong heldMillis(MemberKey key, Moment now) {
         var session = sessions.getOrBegin(key, now.monotonicMillis());
         session.revoking(store.existing(key.group()).assignment(key.member()), now.monotonicMillis());
         return session.revokingMillis(now.monotonicMillis());
     }
 
     /// How long the member may still take to acknowledge what was revoked; empty if nothing is.
-    OptionalLong revokeMillis(MemberKey key, Now now) {
+    OptionalLong revokeMillis(MemberKey key, Moment now) {
         var held = heldMillis(key, now);
         var max = store.existing(key.group()).terms(key.member()).rebalanceMillis();
         return held.isPresent() ? OptionalLong.of(Math.max(0, max - held.getAsLong())) : OptionalLong.empty();
@@ -182,7 +183,7 @@ final class MemberWatch {
         }
     }
 
-    private GroupReply.Membership state(MemberKey key, Now now) {
+    private GroupReply.Membership state(MemberKey key, Moment now) {
         var group = store.existing(key.group());
         var current = group.assignment(key.member());
         return new GroupReply.Membership(

@@ -1,5 +1,6 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -83,7 +84,7 @@ final class Membership {
     }
 
     /// The answer, or empty if it is to wait for something new.
-    Optional<GroupReply> heartbeat(Ticket ticket, GroupRequest.Heartbeat heartbeat, Changes changes) {
+    Optional<GroupReply> heartbeat(RequestNumber ticket, GroupRequest.Heartbeat heartbeat, Changes changes) {
         var id = heartbeat.group();
         var member = heartbeat.member();
         var refused = watch.usurped(id, member, heartbeat.instance())

@@ -1,5 +1,6 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.List;
 
 /// What an event led to. The machine is already in the state after the records, so its caller must see to three
@@ -16,7 +17,7 @@ import java.util.List;
 /// @param parts may be empty, and none of them is
 /// @param answers to the request, and to heartbeats that were waiting
 public record Outcome(List<List<GroupRecord>> parts, List<Answer> answers) {
-    public record Answer(Ticket ticket, GroupReply reply) {}
+    public record Answer(RequestNumber ticket, GroupReply reply) {}
 
     public Outcome {
         parts = List.copyOf(parts);

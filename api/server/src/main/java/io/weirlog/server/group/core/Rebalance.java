@@ -2,6 +2,7 @@ package io.weirlog.server.group.core;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -177,7 +178,7 @@ final class Rebalance {
         return wanted;
     }
 
-    private static OptionalLong emptySince(Group group, boolean membersChanged, Now now) {
+    private static OptionalLong emptySince(Group group, boolean membersChanged, Moment now) {
         if (!group.members().isEmpty()) {
             return OptionalLong.empty();
         }

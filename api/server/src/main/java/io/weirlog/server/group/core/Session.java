@@ -1,6 +1,7 @@
 package io.weirlog.server.group.core;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -19,7 +20,7 @@ final class Session {
     ///
     /// @param instance under which its sender joined
     /// @param knownEpoch the newest member epoch that its sender knows
-    record Waiter(Ticket ticket, Optional<InstanceId> instance, int knownEpoch, long untilMillis) {}
+    record Waiter(RequestNumber ticket, Optional<InstanceId> instance, int knownEpoch, long untilMillis) {}
 
     Session(long nowMillis) {
         heardAtMillis = nowMillis;

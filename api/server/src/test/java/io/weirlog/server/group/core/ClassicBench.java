@@ -4,6 +4,7 @@ import static io.weirlog.server.group.core.GroupBench.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.weirlog.server.coordinator.RequestNumber;
 import io.weirlog.server.group.core.ClassicReply.State;
 import io.weirlog.server.group.core.ClassicRequest.IdSource;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class ClassicBench {
     static final int REBALANCE_MILLIS = 30_000;
 
     final GroupBench machine;
-    private final Map<Ticket, List<GroupReply>> answers = new HashMap<>();
+    private final Map<RequestNumber, List<GroupReply>> answers = new HashMap<>();
 
     ClassicBench(GroupConfig config) {
         machine = new GroupBench(config, 4);
@@ -32,9 +33,9 @@ final class ClassicBench {
 
     /// A request, and what it is answered with, sooner or later.
     final class Call {
-        private final Ticket ticket;
+        private final RequestNumber ticket;
 
-        private Call(Ticket ticket) {
+        private Call(RequestNumber ticket) {
             this.ticket = ticket;
         }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.coordinator.Moment;
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,8 +118,8 @@ final class GroupBench {
         return machine;
     }
 
-    Now now() {
-        return new Now(nowMillis, nowMillis + wallAheadMillis);
+    Moment now() {
+        return new Moment(nowMillis, nowMillis + wallAheadMillis);
     }
 
     void stepWallClock(long millis) {
@@ -142,7 +144,7 @@ final class GroupBench {
 
     /// The answer; empty if it waits.
     Optional<GroupReply> ask(GroupRequest request) {
-        var ticket = new Ticket(++tickets);
+        var ticket = new RequestNumber(++tickets);
         var outcome = machine.step(new GroupEvent.Requested(now(), ticket, request));
         var reply = outcome.answers().stream()
                 .filter(answer -> answer.ticket().equals(ticket))
@@ -153,8 +155,8 @@ final class GroupBench {
     }
 
     /// Of the last request.
-    Ticket ticket() {
-        return new Ticket(tickets);
+    RequestNumber ticket() {
+        return new RequestNumber(tickets);
     }
 
     private void take(Outcome outcome) {

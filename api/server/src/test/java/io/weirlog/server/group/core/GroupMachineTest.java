@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -338,7 +339,7 @@ class GroupMachineTest {
                 new GroupEvent.Loaded(bench.now()),
                 new GroupEvent.Tick(bench.now()))) {
             assertEquals(List.of(), machine.step(event).records());
-            var answers = machine.step(new GroupEvent.Requested(bench.now(), new Ticket(1), request))
+            var answers = machine.step(new GroupEvent.Requested(bench.now(), new RequestNumber(1), request))
                     .answers();
             var refused = (GroupReply.Refused) answers.getFirst().reply();
             assertEquals(RefusalReason.COORDINATOR_LOADING, refused.reason());

@@ -39,7 +39,7 @@ final class TransactionBench {
     private long producerIdsEnd = Long.MAX_VALUE;
 
     TransactionBench() {
-        this(SomeConfigs.AMPLE);
+        this(TransactionConfig.of(16 << 20, 3_600_000, 900_000, 7 * 86_400_000L));
     }
 
     TransactionBench(TransactionConfig config) {

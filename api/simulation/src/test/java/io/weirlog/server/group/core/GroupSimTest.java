@@ -3,8 +3,6 @@ package io.weirlog.server.group.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.simulation.FailedSeeds;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +17,9 @@ import org.junit.jupiter.api.Test;
 class GroupSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.groups.seeds", 2_500);
     private static final int QUICK_SEEDS = 250;
+    /// Seeds that once failed. 5121 (G4): a group with a static member that kept its member id did not become stable.
+    private static final long[] FAILED_SEEDS = {5121};
+
     private static final long FIRST = Long.getLong("weirlog.groups.first", 1);
 
     /// What became of one seed.
@@ -29,7 +30,7 @@ class GroupSimTest {
     }
 
     @Test
-    void promisesAreKeptAndGroupsComeToRest() throws IOException {
+    void promisesAreKeptAndGroupsComeToRest() {
         runGroups(withFailedSeeds(QUICK_SEEDS));
     }
 
@@ -58,7 +59,7 @@ class GroupSimTest {
 
     /// Kafka's clients, whose leader assigns.
     @Test
-    void classicGroupsComeToRest() throws IOException {
+    void classicGroupsComeToRest() {
         runClassicGroups(withFailedSeeds(QUICK_SEEDS / 5));
     }
 
@@ -88,8 +89,8 @@ class GroupSimTest {
         return LongStream.range(FIRST, FIRST + count);
     }
 
-    private static LongStream withFailedSeeds(int count) throws IOException {
-        return LongStream.concat(first(count), FailedSeeds.GROUPS.seeds());
+    private static LongStream withFailedSeeds(int count) {
+        return LongStream.concat(first(count), LongStream.of(FAILED_SEEDS));
     }
 
     private static void run(LongStream seeds, boolean isClassic, List<String> mustHappen) {

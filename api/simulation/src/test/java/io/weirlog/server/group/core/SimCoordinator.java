@@ -3,6 +3,7 @@ package io.weirlog.server.group.core;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.server.coordinator.HeldAnswers;
+import io.weirlog.server.coordinator.RequestNumber;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ final class SimCoordinator {
     private final int epoch;
     private final GroupMachine machine;
     private final HeldAnswers<Outcome.Answer> held;
-    private final Map<Ticket, GroupSim.Call> calls = new HashMap<>();
+    private final Map<RequestNumber, GroupSim.Call> calls = new HashMap<>();
     private final Map<MemberId, CurrentAssignment> currents = new HashMap<>();
     private long answersSinceMillis;
     private long tickets;
@@ -47,7 +48,7 @@ final class SimCoordinator {
     }
 
     void request(GroupRequest request, GroupSim.Call call) {
-        var ticket = new Ticket(++tickets);
+        var ticket = new RequestNumber(++tickets);
         calls.put(ticket, call);
         step(new GroupEvent.Requested(broker.now(), ticket, request));
     }

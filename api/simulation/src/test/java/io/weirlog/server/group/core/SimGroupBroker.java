@@ -1,5 +1,6 @@
 package io.weirlog.server.group.core;
 
+import io.weirlog.server.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,9 +35,9 @@ final class SimGroupBroker {
         this.monotonicAheadMillis = sim.random().nextInt(1_000_000);
     }
 
-    Now now() {
+    Moment now() {
         var monotonic = sim.nowMillis() + monotonicAheadMillis;
-        return new Now(monotonic, sim.wallMillis());
+        return new Moment(monotonic, sim.wallMillis());
     }
 
     int knownEpoch() {

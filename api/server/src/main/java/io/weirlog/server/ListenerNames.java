@@ -1,0 +1,15 @@
+package io.weirlog.server;
+
+/// The names under which a broker registers its endpoints in the metadata.
+public final class ListenerNames {
+    /// The gRPC port for clients.
+    public static final String CLIENT = "client";
+    /// The Kafka port, if the broker has one.
+    public static final String KAFKA = "kafka";
+    /// The second Kafka port, if the broker has one.
+    public static final String KAFKA_EXTERNAL = "kafka-external";
+    /// The port for other nodes.
+    public static final String INTERNAL = "internal";
+
+    private ListenerNames() {}
+}
