@@ -15,6 +15,7 @@
     <module>log-engine</module>
     <module>metadata-raft</module>
     <module>replication</module>
+    <module>api/coordinator</module>
     <module>api/client</module>
     <module>api/server</module>
     <module>api/kafka</module>
@@ -108,6 +109,7 @@
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-kafka</artifactId><version>${project.version}</version></dependency>

@@ -19,6 +19,7 @@
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId></dependency>
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <!-- gRPC finds these by itself on Linux: what arrives wakes its thread sooner. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>

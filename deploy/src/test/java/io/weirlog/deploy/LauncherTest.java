@@ -54,6 +54,7 @@ class LauncherTest {
                 "log-engine",
                 "metadata-raft",
                 "replication",
+                "api/coordinator",
                 "api/client",
                 "api/server",
                 "api/kafka",

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import io.weirlog.log.SequenceCheckResult.Accepted;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

@@ -11,6 +11,7 @@ import io.weirlog.log.SequenceCheckResult.OutOfOrder;
 import io.weirlog.log.SequenceCheckResult.OutsideTransaction;
 import io.weirlog.log.SequenceCheckResult.UnknownProducer;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.record.TransactionMarker;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.OptionalInt;

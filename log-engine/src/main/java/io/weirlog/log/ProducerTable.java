@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.record.TransactionMarker;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -10,6 +10,7 @@ import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

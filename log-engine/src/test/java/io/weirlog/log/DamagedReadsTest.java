@@ -10,6 +10,7 @@ import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -13,6 +13,7 @@ import io.weirlog.log.fault.Operation;
 import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

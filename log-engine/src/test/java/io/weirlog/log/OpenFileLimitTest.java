@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.storage.OpenChannels;
@@ -16,6 +15,8 @@ import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.record.TransactionMarker.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.record.TransactionMarker.Outcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

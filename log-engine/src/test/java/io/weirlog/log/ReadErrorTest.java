@@ -7,6 +7,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.Operation;
 import io.weirlog.record.Compression;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

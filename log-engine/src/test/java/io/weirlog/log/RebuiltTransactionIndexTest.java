@@ -8,6 +8,7 @@ import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -9,6 +9,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.storage.SmallFiles;
+import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

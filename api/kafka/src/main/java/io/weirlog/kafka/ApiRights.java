@@ -27,7 +27,7 @@ import io.weirlog.kafka.records.RecordGates;
 import io.weirlog.kafka.transaction.TransactionGates;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -119,11 +119,11 @@ final class ApiRights {
     }
 
     /// The same APIs, served to those who have the rights.
-    List<ServedApi<?>> before(List<ServedApi<?>> apis, Guard guard) {
+    List<ServedApi<?>> before(List<ServedApi<?>> apis, Authorizer guard) {
         return apis.stream().<ServedApi<?>>map(api -> before(api, guard)).toList();
     }
 
-    private ServedApi<?> before(ServedApi<?> api, Guard guard) {
+    private ServedApi<?> before(ServedApi<?> api, Authorizer guard) {
         var right = find(api.key())
                 .orElseThrow(() -> new IllegalStateException("ApiRights does not say what " + api.key() + " needs"));
         // Without a guard nothing else is asked, and costs nothing.

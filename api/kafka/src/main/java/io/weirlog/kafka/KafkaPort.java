@@ -2,9 +2,9 @@ package io.weirlog.kafka;
 
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.server.ListenerNames;
-import io.weirlog.server.node.ClientListener;
-import io.weirlog.server.node.ClientPort;
-import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.listener.ClientListener;
+import io.weirlog.server.listener.ClientPort;
+import io.weirlog.server.listener.ServedBroker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

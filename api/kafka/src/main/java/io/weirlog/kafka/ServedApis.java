@@ -21,9 +21,9 @@ import io.weirlog.kafka.records.ProduceHandler;
 import io.weirlog.kafka.transaction.InitProducerIdHandler;
 import io.weirlog.kafka.transaction.TransactionApis;
 import io.weirlog.server.config.AuthMode;
-import io.weirlog.server.consume.PreferredReplicas;
-import io.weirlog.server.node.ServedBroker;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.PreferredReplicas;
+import io.weirlog.server.security.Authorizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,15 +49,15 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ServedApis {
     private final Map<Short, ServedApi<?>> byKey = new TreeMap<>();
     private final Consumer<ApiVersionsResponseData> features;
-    private final Guard guard;
+    private final Authorizer guard;
     private final FailedRequestLog failures = new FailedRequestLog();
 
     ServedApis(List<ServedApi<?>> rows) {
-        this(rows, _ -> {}, Guard.OPEN);
+        this(rows, _ -> {}, Authorizer.OPEN);
     }
 
     /// @param features adds what the cluster can do besides
-    ServedApis(List<ServedApi<?>> rows, Consumer<ApiVersionsResponseData> features, Guard guard) {
+    ServedApis(List<ServedApi<?>> rows, Consumer<ApiVersionsResponseData> features, Authorizer guard) {
         this.features = features;
         this.guard = guard;
         rows.forEach(row -> byKey.put(row.key().id, row));
@@ -67,7 +67,7 @@ public final class ServedApis {
     }
 
     /// @param guard says who may do what
-    public static ServedApis of(ServedBroker broker, Guard guard) {
+    public static ServedApis of(ServedBroker broker, Authorizer guard) {
         var topics = broker.topics();
         var entries = broker.entries();
         var means = broker.means();
@@ -116,7 +116,7 @@ public final class ServedApis {
                 observed(rights.before(rows, guard), broker, guard), features.andThen(transactions::announce), guard);
     }
 
-    private static List<ServedApi<?>> observed(List<ServedApi<?>> rows, ServedBroker broker, Guard guard) {
+    private static List<ServedApi<?>> observed(List<ServedApi<?>> rows, ServedBroker broker, Authorizer guard) {
         if (broker.config().network().auth().mode() != AuthMode.OBSERVE) {
             return rows;
         }
@@ -124,7 +124,7 @@ public final class ServedApis {
         return rows.stream().<ServedApi<?>>map(row -> missing.before(row)).toList();
     }
 
-    public Guard guard() {
+    public Authorizer guard() {
         return guard;
     }
 

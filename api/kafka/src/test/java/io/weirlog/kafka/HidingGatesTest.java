@@ -10,7 +10,7 @@ import io.weirlog.kafka.transaction.TransactionGates;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +38,10 @@ import org.junit.jupiter.api.Test;
 
 /// Lists lack what their reader may not see, and nothing says so.
 class HidingGatesTest {
-    private static final Guard GUARD = new NamedThings();
+    private static final Authorizer GUARD = new NamedThings();
 
     /// Everything may be done to things whose names begin with "my", whatever they are.
-    private static final class NamedThings implements Guard {
+    private static final class NamedThings implements Authorizer {
         @Override
         public boolean isOn() {
             return true;

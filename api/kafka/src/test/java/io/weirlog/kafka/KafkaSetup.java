@@ -5,7 +5,7 @@ import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class KafkaSetup {
 
     /// Kafka's clients have to log in, and have the rights that the guard gives. Other ports are open, so that a test
     /// can create users there.
-    static NodeSetup guarded(Path folder, Guard guard) {
+    static NodeSetup guarded(Path folder, Authorizer guard) {
         return serving(NodeSetup.in(folder), Optional.of(guard));
     }
 
@@ -38,7 +38,7 @@ public final class KafkaSetup {
         return Shared.node("kafka", folder -> in(folder).start());
     }
 
-    private static NodeSetup serving(NodeSetup setup, Optional<Guard> guard) {
+    private static NodeSetup serving(NodeSetup setup, Optional<Authorizer> guard) {
         return setup.with(ConfigKeys.KAFKA_PORT, "0")
                 .with(ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "0")
                 .serving(() -> new KafkaSide(guard));

@@ -6,10 +6,10 @@ import io.weirlog.kafka.api.TopicNaming;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.server.node.ClientListener;
-import io.weirlog.server.node.ClientPort;
-import io.weirlog.server.node.ServedBroker;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.listener.ClientListener;
+import io.weirlog.server.listener.ClientPort;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.security.Authorizer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// Kafka's port of a node from [KafkaSetup]. It remembers the listener that the node opened last.
 public final class KafkaSide implements ClientPort {
     private final KafkaPort real = new KafkaPort();
-    private final Optional<Guard> guard;
+    private final Optional<Authorizer> guard;
     private @Nullable KafkaListener listener;
     private @Nullable ServedBroker broker;
 
     /// @param guard if present, clients must log in, and it decides their rights
-    KafkaSide(Optional<Guard> guard) {
+    KafkaSide(Optional<Authorizer> guard) {
         this.guard = guard;
     }
 

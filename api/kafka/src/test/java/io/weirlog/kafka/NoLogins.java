@@ -2,10 +2,10 @@ package io.weirlog.kafka;
 
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.security.Logins;
+import io.weirlog.server.security.Authenticator;
 
 /// For ports at which nobody can log in.
-enum NoLogins implements Logins {
+enum NoLogins implements Authenticator {
     NONE;
 
     @Override

@@ -17,9 +17,9 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.request.ClientConnections;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.request.RequestMemory;
-import io.weirlog.server.request.RequestWatch;
 import io.weirlog.server.request.Throttle;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,7 +55,7 @@ final class OpenPort implements AutoCloseable {
             throws IOException {
         var limits = new NodeConfig.ClientLimits(connectionsMax, connectionsMax, 1000, 100);
         var apis = new ServedApis(List.of(rows));
-        var requests = new RequestWatch(
+        var requests = new RequestMonitor(
                 new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
         listener = new KafkaListener(
                 new ServerBootstrap().group(network).channel(NioServerSocketChannel.class),

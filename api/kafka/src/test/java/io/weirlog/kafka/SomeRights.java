@@ -4,12 +4,12 @@ import io.weirlog.kafka.api.ApiRight.Need;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Gives everybody who has logged in the same rights to all things.
-final class SomeRights implements Guard {
+final class SomeRights implements Authorizer {
     private final AtomicInteger questions = new AtomicInteger();
     private volatile Set<Need> given = Set.of();
 

@@ -32,14 +32,16 @@ import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.node.Parts;
-import io.weirlog.server.produce.BatchAppends;
-import io.weirlog.server.produce.OpenTransactions;
-import io.weirlog.server.produce.RefusedAppends;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.node.ResourceStack;
+import io.weirlog.server.partition.BatchAppends;
+import io.weirlog.server.partition.DiskReserve;
+import io.weirlog.server.partition.OpenTransactions;
+import io.weirlog.server.partition.RefusedAppends;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.request.RequestMemory;
-import io.weirlog.server.request.RequestWatch;
-import io.weirlog.server.request.TopicLookup;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +62,7 @@ public final class LedPartition implements AutoCloseable {
 
     private final LocalFeed feed = new LocalFeed();
     private final Path folder;
-    private final Parts parts = new Parts();
+    private final ResourceStack parts = new ResourceStack();
     public final ReplicaManager partitions;
     public final TopicSettings settings = new TopicSettings(Duration.ofDays(1));
     public final TopicLookup topics = new TopicLookup(feed, SELF, CompletableFuture::new, Runnable::run);
@@ -109,15 +111,15 @@ public final class LedPartition implements AutoCloseable {
 
     /// As above.
     public BatchAppends appends(RequestMemory memory, long freeBytes, OpenTransactions transactions) {
-        return appends(memory, freeBytes, transactions, Guard.OPEN);
+        return appends(memory, freeBytes, transactions, Authorizer.OPEN);
     }
 
     /// As above.
-    public BatchAppends appends(RequestMemory memory, long freeBytes, OpenTransactions transactions, Guard guard) {
+    public BatchAppends appends(RequestMemory memory, long freeBytes, OpenTransactions transactions, Authorizer guard) {
         var registry = new SimpleMeterRegistry();
         var limits = NodeConfig.embedded(folder).limits();
         var disk = parts.opened(new DiskReserve(List.of(folder), 100, registry, _ -> freeBytes));
-        var watch = parts.opened(new RequestWatch(SELF, limits, registry));
+        var watch = parts.opened(new RequestMonitor(SELF, limits, registry));
         var surroundings = new BatchAppends.Dependencies(memory, disk, watch, new RefusedAppends(), guard);
         return new BatchAppends(feed, settings, partitions, surroundings, transactions);
     }

@@ -8,14 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.coordinator.transaction.Producer;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.coordinator.transaction.TransactionalId;
+import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.transaction.ForgottenIds;
-import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.TransactionRequest;
-import io.weirlog.server.transaction.core.TransactionalId;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;

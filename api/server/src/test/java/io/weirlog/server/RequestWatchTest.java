@@ -76,7 +76,7 @@ class RequestWatchTest {
     }
 
     private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger("io.weirlog.server.request.SlowRequests");
+        return (Logger) LoggerFactory.getLogger("io.weirlog.server.metrics.SlowRequests");
     }
 
     @Test

@@ -13,18 +13,18 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.weirlog.log.TransactionMarker;
 import io.weirlog.metadata.MetadataClient;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.consume.ConsumerApi;
-import io.weirlog.server.produce.OpenTransactions;
-import io.weirlog.server.produce.OpenTransactions.Confirmation;
-import io.weirlog.server.produce.ProducerApi;
-import io.weirlog.server.produce.ProducerIds;
-import io.weirlog.server.request.OpenStreams;
+import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.grpc.consume.ConsumerApi;
+import io.weirlog.server.grpc.produce.ProducerApi;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.partition.OpenTransactions;
+import io.weirlog.server.partition.OpenTransactions.Confirmation;
+import io.weirlog.server.partition.ProducerIds;
 import io.weirlog.server.request.RequestMemory;
-import io.weirlog.server.request.RequestWatch;
 import io.weirlog.v1.AbortedTransaction;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
@@ -110,7 +110,7 @@ class TransactionalClientsTest {
                 led.settings,
                 led.appends(memory, 1L << 40, transactions),
                 new ProducerIds(LedPartition.SELF, nobody),
-                new RequestWatch(LedPartition.SELF, facts.limits(), new SimpleMeterRegistry()),
+                new RequestMonitor(LedPartition.SELF, facts.limits(), new SimpleMeterRegistry()),
                 Optional.empty(),
                 methods);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -103,7 +103,8 @@ final class BugPatches {
                 List.of(new Patch.Returns("io.weirlog.replication.partition.ShortLog", "mayServe", true));
             case OLDER_DIRECTORY_TRUSTED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.GenerationRules", "hasOlderCopy", false));
-            case SNAPSHOT_TAKES_NOTHING_AWAY -> List.of(new Patch.Skip("io.weirlog.server.Broker", "letGo"));
+            case SNAPSHOT_TAKES_NOTHING_AWAY ->
+                List.of(new Patch.Skip("io.weirlog.server.partition.BrokerMetadataPublisher", "letGo"));
             case CRASHED_REPLICAS_LEAVE ->
                 // Either of the two that came since would do against most crashes.
                 List.of(
@@ -115,12 +116,13 @@ final class BugPatches {
             case TOPICS_OF_OLD_INDEX ->
                 List.of(former("io.weirlog.server.group.GroupKind", "follow", "at", "asTheyWere"));
             case READS_JUDGED_BY_OLD_WATERMARK ->
-                List.of(former("io.weirlog.server.consume.PartitionReads", "readLeader", "comingEnd", "watermark"));
+                List.of(former("io.weirlog.server.partition.PartitionReads", "readLeader", "comingEnd", "watermark"));
             case DAMAGE_NOT_REPAIRED ->
                 List.of(new Patch.Skip("io.weirlog.replication.partition.RepairManager", "reported"));
             case LEADERSHIP_NOT_PROVED -> List.of(former(LEADER_ROLE, "confirm", "add", "confirmAtOnce"));
             case HUNG_LEADER_STAYS -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", false));
-            case HUNG_REPLICA_REJOINS -> List.of(new Patch.Skip("io.weirlog.server.Broker", "bar"));
+            case HUNG_REPLICA_REJOINS ->
+                List.of(new Patch.Skip("io.weirlog.server.partition.BrokerMetadataPublisher", "bar"));
             case SLOW_ALIKE_LEAVE -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", true));
             // In the roles, in transactions, or in the simulated machines and quorum.
             default -> TransactionBugPatches.of(bug);

@@ -1,10 +1,10 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.group.LastTransaction;
+import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.group.core.EndedTransaction;
-import io.weirlog.server.group.core.Topics;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ public final class FormerBehaviour {
     }
 
     /// [io.weirlog.replication.core.Bug#ENDS_FORGOTTEN_BY_GROUPS]
-    public static Optional<EndedTransaction> noneEnded(Object store, long producerId) {
+    public static Optional<LastTransaction> noneEnded(Object store, long producerId) {
         return Optional.empty();
     }
 

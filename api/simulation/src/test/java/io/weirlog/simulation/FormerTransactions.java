@@ -1,13 +1,13 @@
 package io.weirlog.simulation;
 
-import io.weirlog.log.TransactionMarker.Outcome;
-import io.weirlog.server.coordinator.Decision;
-import io.weirlog.server.coordinator.HeldAnswers;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.transaction.core.Phase;
-import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionState;
+import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.HeldAnswers;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.coordinator.transaction.Phase;
+import io.weirlog.coordinator.transaction.Producer;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionState;
+import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

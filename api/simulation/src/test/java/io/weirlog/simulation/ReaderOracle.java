@@ -4,7 +4,7 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.server.consume.ReadPort;
+import io.weirlog.server.grpc.consume.ReadPort;
 import io.weirlog.simulation.LogContent.Entry;
 import io.weirlog.v1.Problem;
 

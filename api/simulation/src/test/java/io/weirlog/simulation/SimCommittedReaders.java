@@ -2,8 +2,8 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.server.consume.IsolationLevel;
-import io.weirlog.server.consume.ReadPort;
+import io.weirlog.server.grpc.consume.ReadPort;
+import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.weirlog.simulation;
 
+import io.weirlog.coordinator.transaction.TransactionError;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.transaction.core.RefusalReason;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -37,7 +37,7 @@ abstract class SimCoordinatorStep<T extends TransactionReply> extends SimStep<T>
         };
     }
 
-    private static boolean isPassing(RefusalReason reason) {
+    private static boolean isPassing(TransactionError reason) {
         return switch (reason) {
             case ENDING, NO_PRODUCER_ID, BUSY, SHARE_FULL, COORDINATOR_LOADING, UNKNOWN_PARTITION -> true;
             case UNKNOWN_ID,

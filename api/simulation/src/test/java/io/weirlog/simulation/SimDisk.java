@@ -1,8 +1,8 @@
 package io.weirlog.simulation;
 
 import io.weirlog.replication.directory.DiskWatch;
-import io.weirlog.server.Broker;
-import io.weirlog.server.internal.LateDisks;
+import io.weirlog.server.controller.LateDisks;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ final class SimDisk {
     }
 
     /// Starts the watchdog.
-    void watch(Broker broker, List<Path> folders) {
+    void watch(BrokerMetadataPublisher broker, List<Path> folders) {
         var watches = new LinkedHashMap<Path, DiskWatch>();
         folders.forEach(folder -> watches.put(folder, watch));
         late = Optional.of(new LateDisks(

@@ -15,11 +15,11 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.Broker;
-import io.weirlog.server.consume.ReadPort;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.group.CoordinatorPort;
+import io.weirlog.server.grpc.consume.ReadPort;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
 import io.weirlog.server.transaction.TransactionPort;
@@ -62,7 +62,7 @@ final class SimLife {
     private final long[] endsSeen;
     private final MetadataIsrController isrController;
     private @Nullable ReplicaManager partitions;
-    private @Nullable Broker broker;
+    private @Nullable BrokerMetadataPublisher broker;
     private @Nullable ReadPort reads;
     private @Nullable CoordinatorPort coordinators;
     /// In runs with transactions.
@@ -250,7 +250,7 @@ final class SimLife {
                         world().count("node stopped because of its disks");
                         node.crash();
                     }));
-            broker = new Broker(id(), partitions, Duration.ofDays(1));
+            broker = new BrokerMetadataPublisher(id(), partitions, Duration.ofDays(1));
             if (cluster.hangs.isOn()) {
                 hangs.watch(broker, node.folders());
             }

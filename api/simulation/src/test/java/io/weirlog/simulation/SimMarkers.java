@@ -1,8 +1,8 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
-import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.transaction.TransactionPort;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.weirlog.simulation;
 
-import io.weirlog.server.transaction.core.RefusalReason;
+import io.weirlog.coordinator.transaction.TransactionError;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -24,7 +24,7 @@ abstract class SimStep<T> {
         record Again<T>() implements Result<T> {}
 
         /// @param why if a coordinator has said so
-        record Refused<T>(Optional<RefusalReason> why) implements Result<T> {}
+        record Refused<T>(Optional<TransactionError> why) implements Result<T> {}
     }
 
     /// @param patienceMicros after which it is given up
@@ -42,7 +42,7 @@ abstract class SimStep<T> {
 
     abstract void done(T what);
 
-    abstract void refused(Optional<RefusalReason> why);
+    abstract void refused(Optional<TransactionError> why);
 
     void givenUp() {
         refused(Optional.empty());

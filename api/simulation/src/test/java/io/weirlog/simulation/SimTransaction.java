@@ -1,7 +1,7 @@
 package io.weirlog.simulation;
 
-import io.weirlog.log.TransactionMarker.Outcome;
-import io.weirlog.server.transaction.core.Producer;
+import io.weirlog.coordinator.transaction.Producer;
+import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.Optional;
 
 /// A transaction as its client sees it.

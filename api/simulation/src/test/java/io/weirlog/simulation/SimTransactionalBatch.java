@@ -1,6 +1,7 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.transaction.TransactionError;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
@@ -8,8 +9,7 @@ import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.produce.GatePort;
-import io.weirlog.server.transaction.core.RefusalReason;
+import io.weirlog.server.partition.GatePort;
 import io.weirlog.wire.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -149,7 +149,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
     }
 
     @Override
-    void refused(Optional<RefusalReason> why) {
+    void refused(Optional<TransactionError> why) {
         process.giveUp(transaction);
     }
 }

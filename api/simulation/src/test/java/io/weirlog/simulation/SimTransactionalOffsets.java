@@ -1,9 +1,9 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.transaction.TransactionError;
 import io.weirlog.server.group.CoordinatorPort;
-import io.weirlog.server.produce.OpenTransactions.Confirmation;
-import io.weirlog.server.transaction.core.RefusalReason;
+import io.weirlog.server.partition.OpenTransactions.Confirmation;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -100,7 +100,7 @@ final class SimTransactionalOffsets extends SimStep<Boolean> {
     }
 
     @Override
-    void refused(Optional<RefusalReason> why) {
+    void refused(Optional<TransactionError> why) {
         process.giveUp(transaction);
     }
 

@@ -1,12 +1,12 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker.Outcome;
-import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.RefusalReason;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
-import io.weirlog.server.transaction.core.TransactionalId;
+import io.weirlog.coordinator.transaction.Producer;
+import io.weirlog.coordinator.transaction.TransactionError;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.coordinator.transaction.TransactionalId;
+import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -76,7 +76,7 @@ final class SimTransactionalProcess {
             }
 
             @Override
-            void refused(Optional<RefusalReason> why) {
+            void refused(Optional<TransactionError> why) {
                 over();
             }
 
@@ -154,7 +154,7 @@ final class SimTransactionalProcess {
             }
 
             @Override
-            void refused(Optional<RefusalReason> why) {
+            void refused(Optional<TransactionError> why) {
                 giveUp(transaction);
             }
         }.send();
@@ -215,7 +215,7 @@ final class SimTransactionalProcess {
             }
 
             @Override
-            void refused(Optional<RefusalReason> why) {
+            void refused(Optional<TransactionError> why) {
                 endRefused(transaction, why.orElseThrow());
             }
         }.send();
@@ -234,14 +234,14 @@ final class SimTransactionalProcess {
         world.after(random.nextInt(200_000), () -> begin(next));
     }
 
-    private void endRefused(SimTransaction transaction, RefusalReason reason) {
+    private void endRefused(SimTransaction transaction, TransactionError reason) {
         world.count("end of a transaction refused: " + reason);
-        if (reason == RefusalReason.ABORTED) {
+        if (reason == TransactionError.ABORTED) {
             end(transaction, Outcome.ABORT, () -> {});
             return;
         }
         ClusterOracle.check(
-                !owner.rises || reason == RefusalReason.FENCED,
+                !owner.rises || reason == TransactionError.FENCED,
                 "P5: the end of %s is refused: %s",
                 transaction,
                 reason);

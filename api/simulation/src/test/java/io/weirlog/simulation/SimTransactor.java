@@ -1,12 +1,12 @@
 package io.weirlog.simulation;
 
-import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.coordinator.transaction.Producer;
+import io.weirlog.coordinator.transaction.TransactionError;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.coordinator.transaction.TransactionalId;
+import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.RefusalReason;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
-import io.weirlog.server.transaction.core.TransactionalId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +123,7 @@ final class SimTransactor {
                         case OPEN, COMMITTING, ABORTING -> false;
                         case EMPTY, COMMITTED, ABORTED -> true;
                     };
-                case TransactionReply.Refused refused -> refused.reason() == RefusalReason.UNKNOWN_ID;
+                case TransactionReply.Refused refused -> refused.reason() == TransactionError.UNKNOWN_ID;
                 default -> throw new ClusterOracle.Violation("an answer to another request: " + reply);
             };
         }

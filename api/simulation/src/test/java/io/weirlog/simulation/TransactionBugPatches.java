@@ -6,8 +6,8 @@ import java.util.List;
 /// Where in the product known bugs of transactions are put back.
 final class TransactionBugPatches {
     private static final String LEADER_TRANSACTIONS = "io.weirlog.replication.append.LeaderTransactions";
-    private static final String TRANSACTIONAL_OFFSETS = "io.weirlog.server.group.core.TransactionalOffsets";
-    private static final String PRODUCERS = "io.weirlog.server.transaction.core.Producers";
+    private static final String TRANSACTIONAL_OFFSETS = "io.weirlog.coordinator.group.TransactionalOffsets";
+    private static final String PRODUCERS = "io.weirlog.coordinator.transaction.Producers";
 
     private TransactionBugPatches() {}
 
@@ -34,7 +34,7 @@ final class TransactionBugPatches {
             case MARKER_LOST_WITH_LEADER ->
                 List.of(new Patch.Returns("io.weirlog.server.transaction.LocalMarkers", "isFinal", true));
             case TRANSACTIONS_OF_FORMER_COORDINATOR ->
-                List.of(former("io.weirlog.server.transaction.core.TransactionMachine", "load", "forEach", "forNone"));
+                List.of(former("io.weirlog.coordinator.transaction.TransactionMachine", "load", "forEach", "forNone"));
             case MARKERS_BEFORE_DECISION_IS_SAFE ->
                 List.of(former("io.weirlog.server.coordinator.PendingAnswers", "hold", "hold", "holdAllButEndings"));
             case FENCED_PRODUCER_JOINS -> List.of(former(PRODUCERS, "confirm", "equals", "haveSameId"));
@@ -42,7 +42,7 @@ final class TransactionBugPatches {
             case COMMIT_AFTER_TIMEOUT_CONFIRMED -> List.of(former(PRODUCERS, "repeated", "outcome", "anyOutcome"));
             case NEXT_BEGINS_BEFORE_MARKERS -> List.of(former(PRODUCERS, "confirm", "phase", "phaseWithoutMarkers"));
             case OFFSETS_BEFORE_COMMIT ->
-                List.of(former("io.weirlog.server.group.core.Offsets", "commit", "transaction", "noTransaction"));
+                List.of(former("io.weirlog.coordinator.group.Offsets", "commit", "transaction", "noTransaction"));
             default -> List.of();
         };
     }

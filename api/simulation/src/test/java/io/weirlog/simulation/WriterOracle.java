@@ -4,7 +4,7 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;

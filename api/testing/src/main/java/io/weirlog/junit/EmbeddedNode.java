@@ -10,7 +10,7 @@ import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.ConfigSources.Flag;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
-import io.weirlog.server.node.ClientPort;
+import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.node.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;

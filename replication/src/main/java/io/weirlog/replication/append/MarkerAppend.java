@@ -1,7 +1,7 @@
 package io.weirlog.replication.append;
 
 import io.weirlog.log.MarkerResult;
-import io.weirlog.log.TransactionMarker;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.wire.Payload;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.weirlog.cli.node;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.node.ClientPort;
+import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.node.Node;
 import java.util.ArrayList;
 import java.util.List;

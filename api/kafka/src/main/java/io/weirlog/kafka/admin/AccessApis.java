@@ -1,7 +1,7 @@
 package io.weirlog.kafka.admin;
 
 import io.weirlog.kafka.api.ServedApi;
-import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.List;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;

@@ -5,7 +5,7 @@ import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AccessServiceGrpc.AccessServiceBlockingStub;
 import io.weirlog.v1.AdminServiceGrpc;

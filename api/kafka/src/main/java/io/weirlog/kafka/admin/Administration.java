@@ -4,7 +4,7 @@ import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.List;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;

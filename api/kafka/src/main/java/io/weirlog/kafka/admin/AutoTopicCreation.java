@@ -5,9 +5,9 @@ import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.server.InternalTopics;
-import io.weirlog.server.node.ServedBroker;
-import io.weirlog.server.request.LogBudget;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.CreateTopicRequest;
 import java.time.Duration;
 import java.util.Map;
@@ -32,7 +32,7 @@ final class AutoTopicCreation {
     private final ServedBroker.Entries entries;
     private final TopicLookup topics;
     private final ClusterView cluster;
-    private final LogBudget budget = new LogBudget(1, QUIET);
+    private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
     /// The topics being created. The clients of an application start together, and share one attempt.
     private final Map<String, CompletableFuture<Boolean>> underWay = new ConcurrentHashMap<>();
 

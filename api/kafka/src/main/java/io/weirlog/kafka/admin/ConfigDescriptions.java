@@ -7,7 +7,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.weirlog.kafka.admin;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.node.ServedBroker;
+import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeletedRecords;

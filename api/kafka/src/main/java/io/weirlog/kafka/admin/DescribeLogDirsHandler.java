@@ -7,7 +7,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.weirlog.kafka.admin;
 
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.node.ServedBroker;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AlterQuotaRequest;
 import java.util.HashMap;
 import java.util.HashSet;

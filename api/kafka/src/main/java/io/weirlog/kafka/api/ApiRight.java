@@ -4,7 +4,7 @@ import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -24,7 +24,7 @@ public record ApiRight<Q extends ApiMessage>(ApiKeys key, Class<Q> request, List
     }
 
     /// Requests that go this way are judged before the API's handler gets them.
-    public <R extends ApiMessage> ServedApi<R> before(ServedApi<R> api, Guard guard) {
+    public <R extends ApiMessage> ServedApi<R> before(ServedApi<R> api, Authorizer guard) {
         return api.handledBy((asked, context) -> gate.pass(
                 request.cast(asked),
                 new RequestAuthorizer(guard, context.client(), context.version()),

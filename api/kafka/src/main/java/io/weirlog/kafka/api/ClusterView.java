@@ -12,7 +12,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

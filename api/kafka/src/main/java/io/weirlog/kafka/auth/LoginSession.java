@@ -8,9 +8,9 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authenticator;
+import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.LoginRefused;
-import io.weirlog.server.security.Logins;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +50,7 @@ public final class LoginSession {
     /// How clients of a port are let in.
     ///
     /// @param access the newest that this broker knows
-    public record Terms(Logins logins, AuthMode mode, Supplier<AccessImage> access, ReplicationClock clock) {}
+    public record Terms(Authenticator logins, AuthMode mode, Supplier<AccessImage> access, ReplicationClock clock) {}
 
     /// What the next bytes of the client are.
     public sealed interface State {
@@ -118,7 +118,7 @@ public final class LoginSession {
 
     /// @param guard records a missing login, and a refused certificate
     /// @throws InvalidRequestException if the client has to log in before it asks for this
-    public void admit(ApiKeys api, Guard guard) {
+    public void admit(ApiKeys api, Authorizer guard) {
         if (terms.mode() != AuthMode.ON || BEFORE_LOGIN.contains(api)) {
             return;
         }

@@ -1,9 +1,9 @@
 package io.weirlog.kafka.auth;
 
 import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.request.LogBudget;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import java.time.Duration;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -17,10 +17,10 @@ public final class MissingLoginLog {
     private static final Logger LOG = LoggerFactory.getLogger(MissingLoginLog.class);
     private static final int LINES_PER_MINUTE_MAX = 10;
 
-    private final Guard guard;
-    private final LogBudget budget = new LogBudget(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
+    private final Authorizer guard;
+    private final LogRateLimiter budget = new LogRateLimiter(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
 
-    public MissingLoginLog(Guard guard) {
+    public MissingLoginLog(Authorizer guard) {
         this.guard = guard;
     }
 

@@ -4,7 +4,7 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.TopicPatterns;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Who asks, and what it may do.
 ///
 /// @param version of the API that it speaks
-public record RequestAuthorizer(Guard guard, ClientIdentity client, short version) {
+public record RequestAuthorizer(Authorizer guard, ClientIdentity client, short version) {
     public boolean may(Operation operation, ResourceType type, String name) {
         return guard.allows(client, operation, type, name);
     }

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.server.security.Authenticator;
+import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.LoginRefused;
-import io.weirlog.server.security.Logins;
-import io.weirlog.server.security.Logins.Login;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public interface SaslExchange {
         return new Step(ByteString.EMPTY, Optional.of(proof));
     }
 
-    static SaslExchange scram(Logins.ScramExchange exchange) {
+    static SaslExchange scram(Authenticator.ScramExchange exchange) {
         return message -> {
             var answer = exchange.answer(message);
             return new Step(ByteString.copyFrom(answer), exchange.done().map(Proof::byPassword));

@@ -1,7 +1,7 @@
 package io.weirlog.kafka.auth;
 
 import io.weirlog.metadata.access.ScramMechanism;
-import io.weirlog.server.security.Logins;
+import io.weirlog.server.security.Authenticator;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ public enum SaslMechanism {
                 .findFirst();
     }
 
-    SaslExchange begin(Logins logins) {
+    SaslExchange begin(Authenticator logins) {
         return switch (this) {
             case SCRAM_SHA_256 -> SaslExchange.scram(logins.scram(ScramMechanism.SCRAM_SHA_256));
             case SCRAM_SHA_512 -> SaslExchange.scram(logins.scram(ScramMechanism.SCRAM_SHA_512));

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.weirlog.kafka.auth.SaslExchange.MalformedLoginException;
 import io.weirlog.kafka.auth.SaslExchange.Proof;
+import io.weirlog.server.security.Authenticator;
+import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.LoginRefused;
-import io.weirlog.server.security.Logins;
-import io.weirlog.server.security.Logins.Login;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -30,7 +30,7 @@ final class SaslMessages {
 
     private SaslMessages() {}
 
-    static Proof password(byte[] message, Logins logins) throws LoginRefused {
+    static Proof password(byte[] message, Authenticator logins) throws LoginRefused {
         var chars = decoded(message);
         var password = new char[0];
         try {
@@ -48,7 +48,7 @@ final class SaslMessages {
         }
     }
 
-    static Proof token(byte[] message, Logins logins) throws LoginRefused {
+    static Proof token(byte[] message, Authenticator logins) throws LoginRefused {
         var parts = List.of(new String(decoded(message)).split(SEPARATOR, -1));
         var header = List.of(parts.getFirst().split(",", -1));
         var isHeader = header.size() == 3

@@ -1,16 +1,16 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.group.ClassicReply;
+import io.weirlog.coordinator.group.ClassicRequest;
+import io.weirlog.coordinator.group.ClassicRequest.IdSource;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.coordinator.group.OpaqueBytes;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.group.core.ClassicReply;
-import io.weirlog.server.group.core.ClassicRequest;
-import io.weirlog.server.group.core.ClassicRequest.IdSource;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.InstanceId;
-import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.group.core.OpaqueBytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.MemberTerms;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.MemberMetadata;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// @param assigned in that epoch
 /// @param held an upper bound of the partitions that the member holds: those it reported last, and all assigned since
 record ConsumerMember(
-        MemberTerms terms, int epoch, NavigableSet<TopicPartition> assigned, NavigableSet<TopicPartition> held) {
+        MemberMetadata terms, int epoch, NavigableSet<TopicPartition> assigned, NavigableSet<TopicPartition> held) {
 
     /// From the group's description: revoked partitions count as held until the member reports otherwise.
     static ConsumerMember of(GroupReply.MemberDescription member) {
@@ -41,7 +41,7 @@ record ConsumerMember(
         return inEpoch == epoch && told.isPresent() ? union(told.get(), assigned) : held;
     }
 
-    static ConsumerMember after(MemberTerms terms, NavigableSet<TopicPartition> held, GroupReply.Membership answer) {
+    static ConsumerMember after(MemberMetadata terms, NavigableSet<TopicPartition> held, GroupReply.Membership answer) {
         return new ConsumerMember(terms, answer.epoch(), answer.assigned(), union(held, answer.assigned()));
     }
 

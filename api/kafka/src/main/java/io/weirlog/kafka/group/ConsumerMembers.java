@@ -2,9 +2,9 @@ package io.weirlog.kafka.group;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.MemberId;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 

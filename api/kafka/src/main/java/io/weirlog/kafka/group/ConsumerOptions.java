@@ -1,10 +1,10 @@
 package io.weirlog.kafka.group;
 
-import io.weirlog.server.group.core.AssignorKind;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.InstanceId;
-import io.weirlog.server.group.core.MemberTerms;
-import io.weirlog.server.group.core.Subscription;
+import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.MemberMetadata;
+import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.server.request.ClientIdentity;
 import java.util.List;
 import java.util.Objects;
@@ -20,11 +20,11 @@ final class ConsumerOptions {
 
     private ConsumerOptions() {}
 
-    static MemberTerms first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client) {
+    static MemberMetadata first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client) {
         if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
             throw Errors.INVALID_REQUEST.exception("who joins must say what it subscribes to");
         }
-        var nothing = new MemberTerms(
+        var nothing = new MemberMetadata(
                 Optional.ofNullable(request.instanceId()).map(InstanceId::new),
                 client.clientId()
                         .substring(0, Math.min(client.clientId().length(), GroupConfig.ID_CHARS_MAX))
@@ -37,8 +37,8 @@ final class ConsumerOptions {
         return changed(nothing, request);
     }
 
-    static MemberTerms changed(MemberTerms before, ConsumerGroupHeartbeatRequestData request) {
-        return new MemberTerms(
+    static MemberMetadata changed(MemberMetadata before, ConsumerGroupHeartbeatRequestData request) {
+        return new MemberMetadata(
                 before.instance(),
                 before.clientId(),
                 Objects.requireNonNullElse(request.rackId(), before.rack()),

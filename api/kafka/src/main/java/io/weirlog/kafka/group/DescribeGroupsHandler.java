@@ -1,16 +1,16 @@
 package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.ClassicReply;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupReply.GroupDescription;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.server.group.core.ClassicReply;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupReply.GroupDescription;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.InstanceId;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
@@ -9,8 +10,7 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.group.LocalGroups;
 import io.weirlog.server.group.OffsetsTopic;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.transaction.LocalTransactions;
 import io.weirlog.server.transaction.TransactionsTopic;
 import java.util.Optional;

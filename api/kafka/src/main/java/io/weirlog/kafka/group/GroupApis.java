@@ -3,8 +3,8 @@ package io.weirlog.kafka.group;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.kafka.api.TopicNaming;
-import io.weirlog.server.node.ServedBroker;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.security.Authorizer;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class GroupApis {
     private GroupApis() {}
 
-    public static List<ServedApi<?>> rows(ServedBroker broker, PartitionLookup partitions, Guard guard) {
+    public static List<ServedApi<?>> rows(ServedBroker broker, PartitionLookup partitions, Authorizer guard) {
         var topics = broker.topics();
         var groups =
                 new GroupCalls(broker.entries().groups(), topics, broker.means().executor());

@@ -1,15 +1,15 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.coordinator.group.Caller;
+import io.weirlog.coordinator.group.ClassicRequest;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.coordinator.MemoryShares;
 import io.weirlog.server.group.LocalGroups;
-import io.weirlog.server.group.core.Caller;
-import io.weirlog.server.group.core.ClassicRequest;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;

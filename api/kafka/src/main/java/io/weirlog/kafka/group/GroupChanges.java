@@ -7,7 +7,7 @@ import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.TopicNaming;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.DeleteOffsetsRequest;
@@ -24,10 +24,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// Records changes of groups in the audit trail, in the terms of the gRPC calls that do the same. These handlers ask
 /// the coordinator directly, so no gRPC call records them.
 final class GroupChanges {
-    private final Guard guard;
+    private final Authorizer guard;
     private final TopicNaming topics;
 
-    GroupChanges(Guard guard, TopicNaming topics) {
+    GroupChanges(Authorizer guard, TopicNaming topics) {
         this.guard = guard;
         this.topics = topics;
     }

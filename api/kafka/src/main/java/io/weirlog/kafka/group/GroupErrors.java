@@ -1,7 +1,7 @@
 package io.weirlog.kafka.group;
 
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.RefusalReason;
+import io.weirlog.coordinator.group.GroupError;
+import io.weirlog.coordinator.group.GroupReply;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.IllegalGenerationException;
@@ -15,7 +15,7 @@ public final class GroupErrors {
         return of(refused.reason()).exception(refused.message());
     }
 
-    public static Errors of(RefusalReason reason) {
+    public static Errors of(GroupError reason) {
         return switch (reason) { // No default: a new reason must not compile until it has a word.
             case UNKNOWN_MEMBER -> Errors.UNKNOWN_MEMBER_ID;
             case STALE_MEMBER_EPOCH -> Errors.ILLEGAL_GENERATION;

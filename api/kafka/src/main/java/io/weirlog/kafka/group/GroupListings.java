@@ -1,13 +1,13 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.group.ClassicReply;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupReply.GroupSummary;
+import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.group.core.ClassicReply;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupReply.GroupSummary;
-import io.weirlog.server.group.core.GroupRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

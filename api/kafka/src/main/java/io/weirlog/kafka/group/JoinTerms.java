@@ -1,9 +1,9 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.group.ClassicMetadata;
+import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.OpaqueBytes;
 import io.weirlog.kafka.api.BoundedReader;
-import io.weirlog.server.group.core.ClassicTerms;
-import io.weirlog.server.group.core.InstanceId;
-import io.weirlog.server.group.core.OpaqueBytes;
 import io.weirlog.server.request.ClientIdentity;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -19,8 +19,8 @@ import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProt
 final class JoinTerms {
     private JoinTerms() {}
 
-    static ClassicTerms of(JoinGroupRequestData request, ClientIdentity client) {
-        return new ClassicTerms(
+    static ClassicMetadata of(JoinGroupRequestData request, ClientIdentity client) {
+        return new ClassicMetadata(
                 Optional.ofNullable(request.groupInstanceId()).map(InstanceId::new),
                 client.clientId(),
                 host(client),
@@ -29,7 +29,7 @@ final class JoinTerms {
                 request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs(),
                 request.protocolType(),
                 request.protocols().stream()
-                        .map(one -> new ClassicTerms.Protocol(one.name(), OpaqueBytes.of(one.metadata())))
+                        .map(one -> new ClassicMetadata.Protocol(one.name(), OpaqueBytes.of(one.metadata())))
                         .toList(),
                 topics(request));
     }

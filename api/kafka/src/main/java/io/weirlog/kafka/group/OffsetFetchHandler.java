@@ -1,18 +1,18 @@
 package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.CommittedOffset;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupError;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.group.core.CommittedOffset;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.group.core.RefusalReason;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -209,7 +209,7 @@ final class OffsetFetchHandler {
 
     private static Errors error(Optional<GroupReply.Refused> refused) {
         return refused.map(GroupReply.Refused::reason)
-                .map(reason -> reason == RefusalReason.GROUP_NOT_EMPTY
+                .map(reason -> reason == GroupError.GROUP_NOT_EMPTY
                         ? Errors.GROUP_SUBSCRIBED_TO_TOPIC
                         : GroupErrors.of(reason))
                 .orElse(Errors.NONE);

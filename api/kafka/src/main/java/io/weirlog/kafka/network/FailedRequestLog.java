@@ -1,7 +1,7 @@
 package io.weirlog.kafka.network;
 
+import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.request.LogBudget;
 import java.time.Duration;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
@@ -14,7 +14,7 @@ public final class FailedRequestLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedRequestLog.class);
 
-    private final LogBudget budget = new LogBudget(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
+    private final LogRateLimiter budget = new LogRateLimiter(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
 
     void report(ClientIdentity client, ApiKeys api, Throwable cause) {
         budget.take(System.nanoTime())

@@ -12,16 +12,16 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.weirlog.kafka.ServedApis;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.config.AuthMode;
-import io.weirlog.server.node.ClientListener;
-import io.weirlog.server.node.ServedBroker;
-import io.weirlog.server.request.ClientConnections;
+import io.weirlog.server.listener.ClientListener;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ConnectedClients;
-import io.weirlog.server.request.LogBudget;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -41,7 +41,7 @@ public final class KafkaListener implements ClientListener {
     private final Answering answering;
     private final Bounds bounds;
     private final Optional<SslContext> tls;
-    private final LogBudget budget = new LogBudget(1, QUIET);
+    private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel listening;
     private volatile boolean drains;
@@ -60,7 +60,7 @@ public final class KafkaListener implements ClientListener {
 
         /// @param guard says who may do what
         /// @param mode whether clients have to log in
-        public static Answering of(ServedBroker broker, Guard guard, AuthMode mode) {
+        public static Answering of(ServedBroker broker, Authorizer guard, AuthMode mode) {
             var means = broker.means();
             var login = new LoginSession.Terms(
                     broker.logins(), mode, () -> broker.topics().image().access(), means.clock());

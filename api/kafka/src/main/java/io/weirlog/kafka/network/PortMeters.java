@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.kafka.ServedApis;
 import io.weirlog.kafka.api.Frame;
-import io.weirlog.server.request.MethodWatch;
-import io.weirlog.server.request.RequestWatch;
+import io.weirlog.server.metrics.MethodMonitor;
+import io.weirlog.server.metrics.RequestMonitor;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +24,14 @@ public final class PortMeters implements AutoCloseable {
             Set.of(ApiKeys.FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP, ApiKeys.PRODUCE);
 
     private final MeterRegistry registry;
-    private final Map<ApiKeys, MethodWatch> methods = new EnumMap<>(ApiKeys.class);
+    private final Map<ApiKeys, MethodMonitor> methods = new EnumMap<>(ApiKeys.class);
     private final LongAdder connections = new LongAdder();
     private final Counter received;
     private final Counter sent;
     private final List<Meter> meters;
 
     /// @param listener tells the ports of one broker apart
-    public PortMeters(ServedApis apis, RequestWatch requests, MeterRegistry registry, String listener) {
+    public PortMeters(ServedApis apis, RequestMonitor requests, MeterRegistry registry, String listener) {
         this.registry = registry;
         apis.rows()
                 .forEach(api -> methods.put(

@@ -5,7 +5,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.kafka.auth.SaslExchange.MalformedLoginException;
 import io.weirlog.kafka.auth.SaslMechanism;
-import io.weirlog.server.security.Guard;
+import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.LoginRefused;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,10 +22,10 @@ public final class SaslRequests {
     /// A refusal takes its time, so that a connection tries few passwords.
     private static final int REFUSAL_MILLIS = 200;
 
-    private final Guard guard;
+    private final Authorizer guard;
 
     /// @param guard records refusals
-    public SaslRequests(Guard guard) {
+    public SaslRequests(Authorizer guard) {
         this.guard = guard;
     }
 

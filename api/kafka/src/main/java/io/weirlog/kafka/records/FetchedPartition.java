@@ -4,7 +4,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.server.consume.IsolationLevel;
+import io.weirlog.server.partition.IsolationLevel;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 

@@ -3,7 +3,7 @@ package io.weirlog.kafka.records;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.produce.BatchOutcome;
+import io.weirlog.server.partition.BatchOutcome;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.weirlog.kafka.records;
 
+import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.request.LogBudget;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +12,7 @@ public final class InvalidBatchLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(InvalidBatchLog.class);
 
-    private final LogBudget budget = new LogBudget(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
+    private final LogRateLimiter budget = new LogRateLimiter(LINES_PER_MINUTE_MAX, Duration.ofMinutes(1));
 
     /// @param topic one that exists
     /// @param why must not quote keys, values or headers

@@ -12,11 +12,11 @@ import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.consume.IsolationLevel;
-import io.weirlog.server.consume.OffsetOutcome;
-import io.weirlog.server.consume.OffsetQuery;
-import io.weirlog.server.consume.PartitionReads;
-import io.weirlog.server.consume.ReadRefusal;
+import io.weirlog.server.partition.IsolationLevel;
+import io.weirlog.server.partition.OffsetQuery;
+import io.weirlog.server.partition.OffsetResult;
+import io.weirlog.server.partition.PartitionReads;
+import io.weirlog.server.partition.ReadRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,9 +113,9 @@ public final class OffsetQueries {
     }
 
     private record Listed(ListOffsetsPartitionResponse response, short version) {
-        void told(OffsetOutcome outcome) {
+        void told(OffsetResult outcome) {
             switch (outcome) {
-                case OffsetOutcome.Found(var offset, var timestamp, var epoch) -> {
+                case OffsetResult.Found(var offset, var timestamp, var epoch) -> {
                     response.setOffset(offset.value());
                     timestamp.ifPresent(response::setTimestamp);
                     if (version >= EPOCHS_SINCE) {
@@ -123,8 +123,8 @@ public final class OffsetQueries {
                     }
                 }
                 // That there is no such offset is said by the answer's defaults.
-                case OffsetOutcome.TooLate _ -> {}
-                case OffsetOutcome.Refused(var refusal) -> failed(error(refusal));
+                case OffsetResult.TooLate _ -> {}
+                case OffsetResult.Refused(var refusal) -> failed(error(refusal));
             }
         }
 
@@ -171,10 +171,10 @@ public final class OffsetQueries {
         var query = new OffsetQuery.EndOfEpoch(new LeaderEpoch(wanted.leaderEpoch()));
         return reads.list(id.get(), query, IsolationLevel.READ_UNCOMMITTED).thenAccept(outcome -> {
             switch (outcome) {
-                case OffsetOutcome.Found(var offset, var _, var epoch) ->
+                case OffsetResult.Found(var offset, var _, var epoch) ->
                     response.setLeaderEpoch(epoch.value()).setEndOffset(offset.value());
-                case OffsetOutcome.TooLate _ -> {}
-                case OffsetOutcome.Refused(var refusal) ->
+                case OffsetResult.TooLate _ -> {}
+                case OffsetResult.Refused(var refusal) ->
                     response.setErrorCode(KafkaErrors.of(refusal).code());
             }
         });

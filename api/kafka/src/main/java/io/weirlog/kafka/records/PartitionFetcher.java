@@ -11,12 +11,12 @@ import io.weirlog.kafka.api.RequestedTopic;
 import io.weirlog.kafka.api.SliceRecords;
 import io.weirlog.log.LogSlice;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.consume.IsolationLevel;
-import io.weirlog.server.consume.PartitionRead;
-import io.weirlog.server.consume.PartitionReads;
-import io.weirlog.server.consume.PreferredReplicas;
-import io.weirlog.server.consume.ReadOutcome;
-import io.weirlog.server.consume.ReadRefusal;
+import io.weirlog.server.partition.IsolationLevel;
+import io.weirlog.server.partition.PartitionRead;
+import io.weirlog.server.partition.PartitionReadResult;
+import io.weirlog.server.partition.PartitionReads;
+import io.weirlog.server.partition.PreferredReplicas;
+import io.weirlog.server.partition.ReadRefusal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -123,9 +123,9 @@ public final class PartitionFetcher {
                 isolation,
                 !request.rackId().isEmpty());
         return sources.reads().read(read).thenApply(outcome -> switch (outcome) {
-            case ReadOutcome.Data data ->
+            case PartitionReadResult.Data data ->
                 data(id, wanted, data, room, room.isUnused() || data.slice().length() <= bytesMax);
-            case ReadOutcome.Refused(var refusal) -> refused(id, wanted, refusal);
+            case PartitionReadResult.Refused(var refusal) -> refused(id, wanted, refusal);
         });
     }
 
@@ -161,7 +161,7 @@ public final class PartitionFetcher {
     }
 
     private FetchedPartition data(
-            TopicPartition id, FetchPartition wanted, ReadOutcome.Data data, Room room, boolean fits) {
+            TopicPartition id, FetchPartition wanted, PartitionReadResult.Data data, Room room, boolean fits) {
         var answer = answer(wanted)
                 .setHighWatermark(data.toldWatermark().value())
                 .setLastStableOffset(data.lastStableOffset().value())

@@ -2,7 +2,7 @@ package io.weirlog.kafka.transaction;
 
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.produce.ProducerIds;
+import io.weirlog.server.partition.ProducerIds;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;

@@ -1,11 +1,11 @@
 package io.weirlog.kafka.transaction;
 
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.transaction.LocalTransactions;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

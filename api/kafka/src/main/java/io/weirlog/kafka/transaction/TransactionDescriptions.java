@@ -1,16 +1,16 @@
 package io.weirlog.kafka.transaction;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.TopicPattern;
+import io.weirlog.coordinator.transaction.Phase;
+import io.weirlog.coordinator.transaction.TransactionConfig;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.coordinator.transaction.TransactionalId;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.group.core.TopicPattern;
-import io.weirlog.server.request.TopicLookup;
-import io.weirlog.server.transaction.core.Phase;
-import io.weirlog.server.transaction.core.TransactionConfig;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
-import io.weirlog.server.transaction.core.TransactionalId;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.weirlog.kafka.transaction;
 
-import io.weirlog.server.transaction.core.RefusalReason;
+import io.weirlog.coordinator.transaction.TransactionError;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -15,7 +15,7 @@ final class TransactionErrors {
     /// @param hasAbortable TRANSACTION_ABORTABLE: the client aborts, and goes on with the next transaction
     record Words(boolean hasFenced, boolean hasAbortable) {}
 
-    static Errors of(RefusalReason reason, Words words) {
+    static Errors of(TransactionError reason, Words words) {
         return switch (reason) { // No default: a new reason must not compile until it has a word.
             case UNKNOWN_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
             case FENCED -> fenced(words);

@@ -1,6 +1,11 @@
 package io.weirlog.kafka.transaction;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.group.ClassicRequest;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
@@ -8,13 +13,8 @@ import io.weirlog.kafka.group.GroupCalls;
 import io.weirlog.kafka.group.GroupErrors;
 import io.weirlog.kafka.group.OffsetCommitHandler;
 import io.weirlog.server.group.LocalGroups;
-import io.weirlog.server.group.core.ClassicRequest;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.produce.OpenTransactions.Confirmation;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.OpenTransactions.Confirmation;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

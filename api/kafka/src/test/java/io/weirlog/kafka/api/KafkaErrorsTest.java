@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.grpc.Status;
-import io.weirlog.server.consume.ReadRefusal;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.ReadRefusal;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import org.apache.kafka.common.errors.PolicyViolationException;

@@ -11,7 +11,7 @@ import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.server.request.ClientIdentity.Principal;
-import io.weirlog.server.security.Logins.Login;
+import io.weirlog.server.security.Authenticator.Login;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

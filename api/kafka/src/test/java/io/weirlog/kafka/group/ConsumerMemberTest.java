@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.server.group.core.AssignorKind;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.group.core.MemberTerms;
-import io.weirlog.server.group.core.Subscription;
+import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.coordinator.group.MemberMetadata;
+import io.weirlog.coordinator.group.Subscription;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 /// Which partitions a member may hold, from what it reports and what it was assigned.
 class ConsumerMemberTest {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
-    private static final MemberTerms TERMS =
-            new MemberTerms(Optional.empty(), "", "", Subscription.of("orders"), 1_000, 1_000, AssignorKind.STICKY);
+    private static final MemberMetadata TERMS =
+            new MemberMetadata(Optional.empty(), "", "", Subscription.of("orders"), 1_000, 1_000, AssignorKind.STICKY);
     private static final Optional<NavigableSet<TopicPartition>> UNCHANGED = Optional.empty();
 
     private final ConsumerMember member = ConsumerMember.after(TERMS, partitions(), assigned(1, 0, 1));

@@ -7,7 +7,7 @@ import io.weirlog.common.Durability;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.produce.BatchOutcome;
+import io.weirlog.server.partition.BatchOutcome;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;

@@ -1,5 +1,7 @@
 package io.weirlog.server.coordinator;
 
+import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.metadata.MetadataImage;
 
 /// What happens to a machine.

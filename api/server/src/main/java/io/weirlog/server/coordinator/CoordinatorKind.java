@@ -1,5 +1,6 @@
 package io.weirlog.server.coordinator;
 
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.v1.Problem;
 import java.time.Duration;

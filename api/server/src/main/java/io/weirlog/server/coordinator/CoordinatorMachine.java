@@ -1,5 +1,7 @@
 package io.weirlog.server.coordinator;
 
+import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import java.util.OptionalLong;
 

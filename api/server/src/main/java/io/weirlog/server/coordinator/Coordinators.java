@@ -2,6 +2,7 @@ package io.weirlog.server.coordinator;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.CoordinatorMemory;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -61,7 +62,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         this.memory = new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions());
     }
 
-    CoordinatorKind<Q, R> kind() {
+    public CoordinatorKind<Q, R> kind() {
         return kind;
     }
 

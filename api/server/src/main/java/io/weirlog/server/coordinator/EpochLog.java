@@ -1,6 +1,7 @@
 package io.weirlog.server.coordinator;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.replication.append.Acks;

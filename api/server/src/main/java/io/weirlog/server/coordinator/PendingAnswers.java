@@ -2,6 +2,9 @@ package io.weirlog.server.coordinator;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.HeldAnswers;
+import io.weirlog.coordinator.RequestNumber;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

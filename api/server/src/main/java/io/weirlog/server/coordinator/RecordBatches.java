@@ -2,6 +2,7 @@ package io.weirlog.server.coordinator;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;

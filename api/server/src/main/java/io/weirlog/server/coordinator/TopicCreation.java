@@ -4,7 +4,7 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

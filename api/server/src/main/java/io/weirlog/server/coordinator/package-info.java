@@ -2,7 +2,7 @@
 /// of that topic coordinates what lies there.
 ///
 /// A new kind of coordinators is a [CoordinatorKind] with its [CoordinatorMachine]. [Coordinators] runs one machine for
-/// each partition that this broker leads, and [CoordinatorCalls] brings requests to it from any broker.
+/// each partition that this broker leads, and `CoordinatorCalls` brings requests to it from any broker.
 @NullMarked
 package io.weirlog.server.coordinator;
 

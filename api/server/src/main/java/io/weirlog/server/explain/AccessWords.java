@@ -12,11 +12,11 @@ import java.util.Map;
 final class AccessWords {
     private AccessWords() {}
 
-    static Telling of(AccessFinding finding) {
+    static FindingText of(AccessFinding finding) {
         var about = Map.of("principal", finding.principal());
         return switch (finding) {
             case AccessFinding.Denied(var _, var rule) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_ACCESS_DENIED,
                         "a rule denies it: " + rule,
                         "a rule that denies wins over all that allow",
@@ -24,7 +24,7 @@ final class AccessWords {
                         Commands.acl("remove", rule),
                         about);
             case AccessFinding.RuleMissing(var _, var missing, var elsewhere) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_ACCESS_RULE_MISSING,
                         "no rule allows it",
                         elsewhere.isEmpty()
@@ -34,7 +34,7 @@ final class AccessWords {
                         Commands.acl("add", missing),
                         about);
             case AccessFinding.NoCredentials(var principal) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_NO_CREDENTIALS,
                         principal + " has neither a password nor a token",
                         "nobody has given it any, or its name is another: a certificate's is its whole subject",
@@ -42,7 +42,7 @@ final class AccessWords {
                         List.of(Commands.weirlog("user list"), Commands.weirlog("user add", principal)),
                         about);
             case AccessFinding.TokenExpired(var principal, var id, var _) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_TOKEN_EXPIRED,
                         "token " + id + " of " + principal + " has expired",
                         "",

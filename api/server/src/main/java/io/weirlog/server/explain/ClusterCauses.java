@@ -3,7 +3,7 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.server.internal.BrokerReport;
+import io.weirlog.server.status.BrokerReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

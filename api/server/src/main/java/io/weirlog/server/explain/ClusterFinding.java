@@ -1,7 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.internal.Vitals;
+import io.weirlog.server.status.Vitals;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.InternalTopics;
-import io.weirlog.server.internal.Vitals;
+import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 final class ClusterWords {
     private ClusterWords() {}
 
-    static Telling of(ClusterFinding finding) {
+    static FindingText of(ClusterFinding finding) {
         return switch (finding) {
             case ClusterFinding.NoActiveController() ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_NO_ACTIVE_CONTROLLER,
                         "no controller is active: topics cannot be changed, and no partition gets a new leader",
                         "no majority of the controllers is in touch with each other",
@@ -26,7 +26,7 @@ final class ClusterWords {
                         List.of(Commands.weirlog("controller list")),
                         Map.of());
             case ClusterFinding.SilentControllers(var silent, var all) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_SILENT_CONTROLLERS,
                         silent.size() + " of " + all + " controllers do not answer the active one, or are far behind: "
                                 + Words.names(silent),
@@ -36,7 +36,7 @@ final class ClusterWords {
                         Map.of());
             case ClusterFinding.OutOfService one -> outOfService(one);
             case ClusterFinding.Silent(var broker) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_BROKER_SILENT,
                         "broker " + broker + " is in service, and does not answer other brokers",
                         "it hangs, is overloaded, or the network between the brokers is cut",
@@ -45,7 +45,7 @@ final class ClusterWords {
                         List.of(Commands.weirlog("broker describe", broker)),
                         about(broker));
             case ClusterFinding.DirectoryFailed(var broker, var directory, var _) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_DIRECTORY_FAILED,
                         "broker " + broker + " has lost a data directory: " + directory,
                         "reading or writing it has failed. Usually the disk is broken",
@@ -55,7 +55,7 @@ final class ClusterWords {
                         about(broker, directory));
             case ClusterFinding.DirectoryLate one -> late(one);
             case ClusterFinding.DirectoryFull(var broker, var directory, var _, var topics) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_DIRECTORY_FULL,
                         "the disk under " + directory + " of broker " + broker
                                 + " is full: appends to its partitions are refused",
@@ -66,7 +66,7 @@ final class ClusterWords {
                                 .toList(),
                         about(broker, directory));
             case ClusterFinding.GroupsLoading(var broker, var partitions, var _) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_GROUPS_LOADING,
                         "broker " + broker + " does not serve all consumer groups yet",
                         "it still reads " + Words.count(partitions, "partition") + " of __offsets",
@@ -74,7 +74,7 @@ final class ClusterWords {
                         List.of(Commands.weirlog("explain topic", InternalTopics.OFFSETS)),
                         about(broker));
             case ClusterFinding.ReplicasFlap(var broker, var replicas) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_REPLICAS_FLAP,
                         Words.count(replicas, "replica") + " of broker " + broker
                                 + " leave the in-sync sets and join them again and again",
@@ -84,7 +84,7 @@ final class ClusterWords {
                         about(broker));
             case ClusterFinding.DirectoryFills(var broker, var room) -> fills(broker, room);
             case ClusterFinding.OpenFilesNearLimit(var broker, var open, var max) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_OPEN_FILES_NEAR_LIMIT,
                         "broker " + broker + " has " + open + " of " + max + " files open",
                         "each partition that is written, and each connection, takes one",
@@ -92,7 +92,7 @@ final class ClusterWords {
                         List.of(),
                         about(broker));
             case ClusterFinding.HeapNearlyFull(var broker, var live, var max) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_HEAP_NEARLY_FULL,
                         "the heap of broker " + broker + " is nearly full: " + Words.size(live) + " of "
                                 + Words.size(max) + " are in use after a collection",
@@ -101,7 +101,7 @@ final class ClusterWords {
                         List.of(),
                         about(broker));
             case ClusterFinding.ScrubOverdue(var broker, var directory, var days) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_SCRUB_OVERDUE,
                         "broker " + broker + " has not scrubbed all of " + directory + " for " + days + " days",
                         "the scrubber is too slow for that much data, or the disk has failed",
@@ -109,7 +109,7 @@ final class ClusterWords {
                         List.of(),
                         about(broker, directory));
             case ClusterFinding.CompactionFails(var broker, var logs) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_COMPACTION_FAILS,
                         "broker " + broker + " does not compact " + Words.count(logs, "log") + ": they grow",
                         "their compaction failed; it is tried again every 10 minutes",
@@ -117,7 +117,7 @@ final class ClusterWords {
                         List.of(),
                         about(broker));
             case ClusterFinding.PeersRefused(var broker, var inputs) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_PEERS_REFUSED,
                         "broker " + broker + " has refused messages of other brokers: "
                                 + Words.names(new TreeMap<>(inputs).entrySet()),
@@ -126,7 +126,7 @@ final class ClusterWords {
                         List.of(Commands.weirlog("cluster info")),
                         about(broker));
             case ClusterFinding.Restarts(var broker, var times, var _) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_BROKER_RESTARTS,
                         "broker " + broker + " has started " + times + " times within half an hour",
                         "it ends by itself, or something ends it: a probe that fails, or the lack of memory",
@@ -134,7 +134,7 @@ final class ClusterWords {
                         List.of(),
                         about(broker));
             case ClusterFinding.VersionsDiffer(var nodes) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_VERSIONS_DIFFER,
                         "the nodes run several versions: "
                                 + nodes.entrySet().stream()
@@ -146,7 +146,7 @@ final class ClusterWords {
                         Map.of());
             case ClusterFinding.Needed needed -> needed(needed);
             case ClusterFinding.VoteNeeded(var broker, var silent) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_CONTROLLER_NEEDED,
                         "without node " + broker + " no majority of the controllers may be left",
                         silent.isEmpty()
@@ -158,8 +158,8 @@ final class ClusterWords {
         };
     }
 
-    private static Telling late(ClusterFinding.DirectoryLate one) {
-        return new Telling(
+    private static FindingText late(ClusterFinding.DirectoryLate one) {
+        return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_LATE,
                 "the disk under " + one.directory() + " of broker " + one.broker() + " hangs or is too slow",
                 "a write or sync has waited " + one.delayMillis() + " ms, longer than disk.timeout.ms",
@@ -169,8 +169,8 @@ final class ClusterWords {
                 about(one.broker(), one.directory()));
     }
 
-    private static Telling outOfService(ClusterFinding.OutOfService one) {
-        return new Telling(
+    private static FindingText outOfService(ClusterFinding.OutOfService one) {
+        return new FindingText(
                 FindingKind.FINDING_KIND_BROKER_OUT_OF_SERVICE,
                 "broker " + one.broker() + " is out of service"
                         + (one.lacking() == 0
@@ -199,8 +199,8 @@ final class ClusterWords {
                 .toList();
     }
 
-    private static Telling fills(BrokerId broker, Vitals.Room room) {
-        return new Telling(
+    private static FindingText fills(BrokerId broker, Vitals.Room room) {
+        return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_FILLS,
                 "the disk under " + room.directory() + " of broker " + broker + " has " + Words.size(room.usableBytes())
                         + " of " + Words.size(room.totalBytes()) + " left" + enough(room.hoursToFull()),
@@ -225,7 +225,7 @@ final class ClusterWords {
         return ", enough for " + (hours < 1 ? "less than an hour" : Math.round(hours) + " h");
     }
 
-    private static Telling needed(ClusterFinding.Needed needed) {
+    private static FindingText needed(ClusterFinding.Needed needed) {
         var parts = new ArrayList<String>();
         if (!needed.unavailable().isEmpty()) {
             parts.add("nobody else could lead " + Words.names(needed.unavailable()));
@@ -235,7 +235,7 @@ final class ClusterWords {
         }
         var partitions = needed.unavailable().isEmpty() ? needed.underMinInSync() : needed.unavailable();
         var first = partitions.getFirst();
-        return new Telling(
+        return new FindingText(
                 FindingKind.FINDING_KIND_BROKER_NEEDED,
                 "broker " + needed.broker() + " should not be stopped now",
                 String.join("; ", parts),

@@ -12,7 +12,7 @@ public final class DamageWords {
 
     private DamageWords() {}
 
-    static Telling of(PartitionFinding.Damaged one) {
+    static FindingText of(PartitionFinding.Damaged one) {
         var partition = one.partition();
         var lost = one.damage().lost();
         var unanswered = one.damage().unanswered();
@@ -20,7 +20,7 @@ public final class DamageWords {
                 ? ""
                 : "First start " + Words.brokers(unanswered)
                         + ", in version 0.3.0 or later: a good copy may be there. ";
-        return new Telling(
+        return new FindingText(
                 FindingKind.FINDING_KIND_REPLICA_DAMAGED,
                 "the replica of " + partition + " on broker " + one.replica() + " is damaged at the offsets "
                         + ranges(one.damage().offsets()),

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 final class GroupWords {
     private GroupWords() {}
 
-    static Telling of(GroupFinding finding) {
+    static FindingText of(GroupFinding finding) {
         var group = finding.group();
         var describe = List.of(Commands.weirlog("group describe", group));
         return switch (finding) {
             case GroupFinding.RevocationPending one ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_REVOCATION_PENDING,
                         "member " + one.member() + " has not let go of " + Words.partitions(one.partitions())
                                 + (one.waiting().isEmpty()
@@ -32,7 +32,7 @@ final class GroupWords {
                         describe,
                         Map.of("group_id", group, "member_id", one.member()));
             case GroupFinding.Rebalances one ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_GROUP_REBALANCES,
                         "group " + group + " shares out its partitions anew"
                                 + (one.awaited().isEmpty() ? "" : ", and waits for " + Words.names(one.awaited())),
@@ -43,7 +43,7 @@ final class GroupWords {
                         describe,
                         Map.of("group_id", group));
             case GroupFinding.WithoutMembers(var _, var _, var unread) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_GROUP_WITHOUT_MEMBERS,
                         "group " + group + " has no members, and " + Words.count(unread, "record") + " to read",
                         "its consumers have stopped, or cannot log in or reach the brokers",
@@ -52,7 +52,7 @@ final class GroupWords {
                         Map.of("group_id", group));
             case GroupFinding.Behind behind -> behind(behind, describe);
             case GroupFinding.NoCoordinator(var _, var message) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_NO_COORDINATOR,
                         "nobody can answer for group " + group + " now",
                         message,
@@ -76,7 +76,7 @@ final class GroupWords {
         return "group " + group.getGroupId() + state + ", and has " + Words.count(unread, "record") + " to read";
     }
 
-    private static Telling behind(GroupFinding.Behind behind, List<String> describe) {
+    private static FindingText behind(GroupFinding.Behind behind, List<String> describe) {
         var first = behind.partitions().getFirst();
         var records = behind.partitions().stream()
                 .mapToLong(GroupFinding.PartitionBehind::records)
@@ -98,7 +98,7 @@ final class GroupWords {
             cause = "the members read more slowly than others write";
             remedy = "Start more members, up to the number of partitions, or make them faster.";
         }
-        return new Telling(
+        return new FindingText(
                 FindingKind.FINDING_KIND_GROUP_BEHIND,
                 "group " + behind.group() + " is " + Words.count(records, "record") + " behind in "
                         + behind.partitions().stream()

@@ -2,8 +2,8 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
-import io.weirlog.server.internal.LogEnd;
-import io.weirlog.server.request.SlowestAppends.Slowest;
+import io.weirlog.server.metrics.SlowestAppends.Slowest;
+import io.weirlog.server.status.LogEnd;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +22,11 @@ public final class PartitionWords {
 
     private PartitionWords() {}
 
-    static Telling of(PartitionFinding finding) {
+    static FindingText of(PartitionFinding finding) {
         return switch (finding) {
             case PartitionFinding.NoLeader one -> noLeader(one);
             case PartitionFinding.TooFewInSync(var partition, var _, var inSync, var needed) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_TOO_FEW_IN_SYNC,
                         partition + " refuses appends with acks=all",
                         Words.count(inSync, "replica") + " in sync, min.insync.replicas is " + needed,
@@ -37,7 +37,7 @@ public final class PartitionWords {
             case PartitionFinding.Damaged one -> DamageWords.of(one);
             case PartitionFinding.ReadersHeldBack held -> heldBack(held);
             case PartitionFinding.AppendsRefused(var partition, var broker, var refusals) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_APPENDS_REFUSED,
                         "broker " + broker + " has refused " + Words.count(refusals.count(), "append") + " to "
                                 + partition + ", the last one at " + refusals.last(),
@@ -54,10 +54,10 @@ public final class PartitionWords {
         };
     }
 
-    private static Telling noLeader(PartitionFinding.NoLeader one) {
+    private static FindingText noLeader(PartitionFinding.NoLeader one) {
         var name = one.partition();
         var logs = logs(one);
-        return new Telling(
+        return new FindingText(
                 FindingKind.FINDING_KIND_NO_LEADER,
                 name + " has no leader: nobody can write to it or read from it",
                 reason(one) + (logs.isEmpty() ? "" : ". Of those that are there, " + String.join("; ", logs)),
@@ -98,12 +98,12 @@ public final class PartitionWords {
                 : ", without " + Words.count(lacking, "record") + " that broker " + fullest.broker() + " has";
     }
 
-    private static Telling outOfSync(PartitionFinding.OutOfSync one) {
+    private static FindingText outOfSync(PartitionFinding.OutOfSync one) {
         var about = Map.of(
                 "topic", one.partition().topic(),
                 "partition", Integer.toString(one.partition().partition()),
                 "broker_id", one.replica().toString());
-        return new Telling(
+        return new FindingText(
                 FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC,
                 one.leads()
                         ? "nobody can write to " + one.partition() + " or read from it: broker " + one.replica()
@@ -146,10 +146,10 @@ public final class PartitionWords {
         };
     }
 
-    private static Telling heldBack(PartitionFinding.ReadersHeldBack held) {
+    private static FindingText heldBack(PartitionFinding.ReadersHeldBack held) {
         var id = held.transactionalId();
         var abortHere = Commands.abortIn(held.partition(), held.producerId());
-        return new Telling(
+        return new FindingText(
                 FindingKind.FINDING_KIND_READERS_HELD_BACK,
                 "readers of committed records get no further than offset " + held.startOffset() + " of "
                         + held.partition(),
@@ -174,7 +174,7 @@ public final class PartitionWords {
     /// Each stage with what makes it long.
     private record Stage(String name, Duration time, String meaning) {}
 
-    private static Telling appendTimes(PartitionName partition, BrokerId broker, Slowest slowest) {
+    private static FindingText appendTimes(PartitionName partition, BrokerId broker, Slowest slowest) {
         var stages = List.of(
                 new Stage("queue", slowest.queue(), "there are more appends than the processors or the disk can take"),
                 new Stage("append", slowest.append(), "the disk is slow, or full of other writes"),
@@ -184,7 +184,7 @@ public final class PartitionWords {
                         "a sync here or on a follower is slow, or the network between them"),
                 new Stage("respond", slowest.respond(), "the client does not read its answers"));
         var longest = stages.stream().max(Comparator.comparing(Stage::time)).orElseThrow();
-        return new Telling(
+        return new FindingText(
                 FindingKind.FINDING_KIND_APPEND_TIMES,
                 "the slowest append to " + partition + " of the last minutes took " + Words.time(slowest.total())
                         + (slowest.client().isEmpty() ? "" : ", from " + slowest.client()),

@@ -3,7 +3,7 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.server.internal.BrokerReports;
+import io.weirlog.server.status.BrokerReports;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

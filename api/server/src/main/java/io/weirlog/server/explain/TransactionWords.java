@@ -10,12 +10,12 @@ import java.util.Map;
 final class TransactionWords {
     private TransactionWords() {}
 
-    static Telling of(TransactionFinding finding) {
+    static FindingText of(TransactionFinding finding) {
         var id = finding.id();
         var about = Map.of("transactional_id", id);
         return switch (finding) {
             case TransactionFinding.Open(var _, var _, var partitions, var aborted) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_TRANSACTION_OPEN,
                         "a transaction of '" + id + "' is open: readers of committed records wait at its beginning in "
                                 + Words.partitions(partitions),
@@ -26,7 +26,7 @@ final class TransactionWords {
                         List.of(Commands.weirlog("transaction abort", id)),
                         about);
             case TransactionFinding.Ending(var _, var _, var commits, var partitions) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_TRANSACTION_ENDING,
                         "a transaction of '" + id + "' is " + (commits ? "committed" : "aborted")
                                 + ", and that has not reached all of " + Words.partitions(partitions) + " yet",
@@ -41,7 +41,7 @@ final class TransactionWords {
                                 .toList(),
                         about);
             case TransactionFinding.Aborted aborted ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_TRANSACTION_ABORTED,
                         "the last transaction of '" + id + "' was aborted, and not by its producer",
                         switch (aborted.by()) {
@@ -56,7 +56,7 @@ final class TransactionWords {
                         List.of(Commands.weirlog("transaction describe", id)),
                         about);
             case TransactionFinding.NoCoordinator(var _, var message) ->
-                new Telling(
+                new FindingText(
                         FindingKind.FINDING_KIND_NO_COORDINATOR,
                         "nobody can answer for transactional id '" + id + "' now",
                         message,

@@ -1,7 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.internal.BrokerReport;
+import io.weirlog.server.status.BrokerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ public final class Words {
 
     private Words() {}
 
-    public static Telling of(Finding finding) {
+    public static FindingText of(Finding finding) {
         return switch (finding) {
             case ClusterFinding cluster -> ClusterWords.of(cluster);
             case PartitionFinding partition -> PartitionWords.of(partition);

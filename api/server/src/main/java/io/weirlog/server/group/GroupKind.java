@@ -1,24 +1,24 @@
 package io.weirlog.server.group;
 
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.group.ClassicRequest;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupError;
+import io.weirlog.coordinator.group.GroupMachine;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.CoordinatorKind;
 import io.weirlog.server.coordinator.CoordinatorMachine;
 import io.weirlog.server.coordinator.CoordinatorTopic;
-import io.weirlog.server.coordinator.MemoryBudget;
-import io.weirlog.server.group.core.ClassicRequest;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupMachine;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.RefusalReason;
-import io.weirlog.server.group.core.Topics;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Optional;
 
 /// Consumer groups as one kind of coordinators.
-final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
+public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
     private static final Subject SUBJECT = new Subject("group", "groups", "group_id");
 
     private final GroupConfig config;
@@ -26,7 +26,7 @@ final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
     /// them on their coordinators' threads.
     private volatile Topics topics = Topics.NONE;
 
-    GroupKind(GroupConfig config) {
+    public GroupKind(GroupConfig config) {
         this.config = config;
     }
 
@@ -53,15 +53,14 @@ final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
     @Override
     public GroupReply loading(Duration since, String why) {
         return new GroupReply.Refused(
-                RefusalReason.COORDINATOR_LOADING,
+                GroupError.COORDINATOR_LOADING,
                 "the group's coordinator has been loading for %d ms: %s; try again".formatted(since.toMillis(), why));
     }
 
     @Override
     public GroupReply busy(int requestsMax) {
         return new GroupReply.Refused(
-                RefusalReason.BUSY,
-                "the group's coordinator has " + requestsMax + " requests under way: try again later");
+                GroupError.BUSY, "the group's coordinator has " + requestsMax + " requests under way: try again later");
     }
 
     @Override
@@ -95,7 +94,7 @@ final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
     @Override
     public GroupReply cannotCommit() {
         return new GroupReply.Refused(
-                RefusalReason.COORDINATOR_LOADING,
+                GroupError.COORDINATOR_LOADING,
                 "nothing can be committed: too few replicas of the group's partition of " + OffsetsTopic.TOPIC.name()
                         + " are in sync, or one of them is slow; try again");
     }

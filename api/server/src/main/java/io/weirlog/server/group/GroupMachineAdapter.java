@@ -1,19 +1,19 @@
 package io.weirlog.server.group;
 
+import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.group.ClassicRequest;
+import io.weirlog.coordinator.group.GroupError;
+import io.weirlog.coordinator.group.GroupEvent;
+import io.weirlog.coordinator.group.GroupMachine;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.coordinator.group.GroupResult;
+import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
-import io.weirlog.server.coordinator.Decision;
-import io.weirlog.server.coordinator.KeyedRecord;
-import io.weirlog.server.coordinator.Moment;
-import io.weirlog.server.group.core.ClassicRequest;
-import io.weirlog.server.group.core.GroupEvent;
-import io.weirlog.server.group.core.GroupMachine;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.Outcome;
-import io.weirlog.server.group.core.RefusalReason;
-import io.weirlog.server.group.core.Topics;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -50,7 +50,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     }
 
     /// Most answers of Kafka's protocol have no message, so only the log can name the limit and the user.
-    private void logLimit(Outcome outcome, Moment now) {
+    private void logLimit(GroupResult outcome, Moment now) {
         if (now.monotonicMillis() < quietUntilMillis) {
             return;
         }
@@ -70,7 +70,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
                     .flatMap(result -> result.flatMap(GroupMachineAdapter::limit).stream())
                     .findFirst();
         }
-        return reply instanceof GroupReply.Refused refused && refused.reason() == RefusalReason.LIMIT_REACHED
+        return reply instanceof GroupReply.Refused refused && refused.reason() == GroupError.LIMIT_REACHED
                 ? Optional.of(refused)
                 : Optional.empty();
     }
@@ -79,7 +79,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     /// committed. So the answer that it is a member, or has to join again, waits for no record.
     private static boolean restsOnRecords(GroupReply reply) {
         return !(reply instanceof GroupReply.Done
-                || (reply instanceof GroupReply.Refused refused && refused.reason() == RefusalReason.REBALANCING));
+                || (reply instanceof GroupReply.Refused refused && refused.reason() == GroupError.REBALANCING));
     }
 
     private GroupEvent groupEvent(CoordinatorEvent<GroupRequest> event) {
@@ -93,7 +93,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
         };
     }
 
-    private static Decision<GroupReply> decision(Outcome outcome, boolean toHeartbeat) {
+    private static Decision<GroupReply> decision(GroupResult outcome, boolean toHeartbeat) {
         return new Decision<>(
                 outcome.parts().stream()
                         .map(part -> part.stream().map(GroupRecordCodec::encode).toList())

@@ -4,20 +4,20 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.group.CommittedOffset;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupMeta;
+import io.weirlog.coordinator.group.GroupRecord;
+import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.LastTransaction;
+import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.coordinator.group.MemberMetadata;
+import io.weirlog.coordinator.group.PendingOffset;
+import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.codec.MalformedRecordException;
-import io.weirlog.server.coordinator.KeyedRecord;
-import io.weirlog.server.group.core.AssignorKind;
-import io.weirlog.server.group.core.CommittedOffset;
-import io.weirlog.server.group.core.EndedTransaction;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupMeta;
-import io.weirlog.server.group.core.GroupRecord;
-import io.weirlog.server.group.core.InstanceId;
-import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.group.core.MemberTerms;
-import io.weirlog.server.group.core.PendingOffset;
-import io.weirlog.server.group.core.Subscription;
-import io.weirlog.server.transaction.Ids;
+import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.GroupAssignor;
 import io.weirlog.storage.v1.GroupEndedTransactionKeyRecord;
 import io.weirlog.storage.v1.GroupEndedTransactionRecord;
@@ -188,7 +188,7 @@ public final class GroupRecordCodec {
                 .build();
     }
 
-    private static GroupEndedTransactionRecord value(EndedTransaction last) {
+    private static GroupEndedTransactionRecord value(LastTransaction last) {
         return GroupEndedTransactionRecord.newBuilder()
                 .setTransaction(last.transaction())
                 .setEndTimeMillis(last.endMillis())
@@ -197,7 +197,7 @@ public final class GroupRecordCodec {
 
     private static GroupRecord ended(GroupEndedTransactionKeyRecord key, GroupEndedTransactionRecord record) {
         return new GroupRecord.TransactionEnded(
-                key.getProducerId(), new EndedTransaction(record.getTransaction(), record.getEndTimeMillis()));
+                key.getProducerId(), new LastTransaction(record.getTransaction(), record.getEndTimeMillis()));
     }
 
     private static io.weirlog.storage.v1.GroupRecord value(GroupMeta meta) {
@@ -208,7 +208,7 @@ public final class GroupRecordCodec {
                 .setMemberCount(meta.classicMembers())
                 .setSessionTimeoutMillisMax(meta.sessionMillisMax())
                 .setUser(meta.user());
-        meta.requests().forEach(request -> record.addRequestIds(Ids.bytes(request)));
+        meta.requests().forEach(request -> record.addRequestIds(Uuids.bytes(request)));
         meta.replacedMembers().forEach(member -> record.addReplacedMemberIds(member.value()));
         meta.emptySinceMillis().ifPresent(record::setEmptySinceMillis);
         return record.build();
@@ -223,7 +223,7 @@ public final class GroupRecordCodec {
                 assignor(record.getAssignor()),
                 record.getMetadataIndex(),
                 record.getRequestIdsList().stream()
-                        .flatMap(id -> Ids.uuid(id).stream())
+                        .flatMap(id -> Uuids.uuid(id).stream())
                         .toList(),
                 record.getMemberCount(),
                 record.getSessionTimeoutMillisMax(),
@@ -231,7 +231,7 @@ public final class GroupRecordCodec {
                 record.getUser());
     }
 
-    private static GroupMemberRecord value(MemberTerms terms) {
+    private static GroupMemberRecord value(MemberMetadata terms) {
         var record = GroupMemberRecord.newBuilder()
                 .setClientId(terms.clientId())
                 .setRack(terms.rack())
@@ -244,8 +244,8 @@ public final class GroupRecordCodec {
         return record.build();
     }
 
-    private static MemberTerms terms(GroupMemberRecord record) throws MalformedRecordException {
-        return new MemberTerms(
+    private static MemberMetadata terms(GroupMemberRecord record) throws MalformedRecordException {
+        return new MemberMetadata(
                 record.hasInstanceId() ? Optional.of(new InstanceId(record.getInstanceId())) : Optional.empty(),
                 record.getClientId(),
                 record.getRack(),
@@ -264,7 +264,7 @@ public final class GroupRecordCodec {
                 .setCommitTimeMillis(offset.commitMillis())
                 .setMetadataIndex(offset.metadataIndex());
         offset.leaderEpoch().ifPresent(record::setLeaderEpoch);
-        offset.request().ifPresent(request -> record.setRequestId(Ids.bytes(request)));
+        offset.request().ifPresent(request -> record.setRequestId(Uuids.bytes(request)));
         offset.previous().ifPresent(record::setPreviousOffset);
         return record.build();
     }
@@ -276,7 +276,7 @@ public final class GroupRecordCodec {
                 record.getNote(),
                 record.getCommitTimeMillis(),
                 record.getMetadataIndex(),
-                Ids.uuid(record.getRequestId()),
+                Uuids.uuid(record.getRequestId()),
                 record.hasPreviousOffset() ? OptionalLong.of(record.getPreviousOffset()) : OptionalLong.empty());
     }
 

@@ -1,12 +1,12 @@
 package io.weirlog.server.group;
 
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.produce.OpenTransactions;
+import io.weirlog.server.partition.OpenTransactions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class LocalGroups {
     private final TransactionConfirmations confirmations;
 
     /// @param topicCreation one attempt to make the groups' topic
-    LocalGroups(
+    public LocalGroups(
             Coordinators<GroupRequest, GroupReply> coordinators,
             Supplier<CompletableFuture<Optional<String>>> topicCreation,
             TransactionConfirmations confirmations) {
@@ -67,7 +67,7 @@ public final class LocalGroups {
             case GroupRequest.DeleteGroup delete -> ask(delete.group(), request);
             case GroupRequest.DeleteOffsets delete -> ask(delete.group(), request);
             case GroupRequest.SetOffsets set -> ask(set.group(), request);
-            // It is for a partition, not for a group: see [Groups#endOffsets].
+            // It is for a partition, not for a group: see `GroupServices.endOffsets`.
             case GroupRequest.EndTransaction _ -> CompletableFuture.completedFuture(new Answer.NotCoordinator<>());
         };
     }

@@ -1,12 +1,12 @@
 package io.weirlog.server.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.CoordinatorTopic;
-import io.weirlog.server.group.core.GroupId;
 import java.util.Optional;
 
 /// `__offsets`, the internal topic that keeps all groups: compacted, each group in one partition, whose leader is its
@@ -14,7 +14,8 @@ import java.util.Optional;
 public final class OffsetsTopic {
     public static final String NAME = InternalTopics.OFFSETS;
 
-    static final CoordinatorTopic TOPIC = new CoordinatorTopic(NAME, 16, InternalTopicRules.OF_OFFSETS.configs());
+    public static final CoordinatorTopic TOPIC =
+            new CoordinatorTopic(NAME, 16, InternalTopicRules.OF_OFFSETS.configs());
 
     private OffsetsTopic() {}
 

@@ -1,12 +1,12 @@
 package io.weirlog.server.group;
 
 import com.google.common.base.Throwables;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.produce.OpenTransactions;
-import io.weirlog.server.produce.OpenTransactions.Confirmation;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.OpenTransactions;
+import io.weirlog.server.partition.OpenTransactions.Confirmation;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.RelayException;
-import io.weirlog.server.request.ServerProblems;
-import io.weirlog.server.request.TopicLookup;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
@@ -18,13 +18,13 @@ import java.util.function.Supplier;
 ///
 /// A commit may reach the group's coordinator after the end all the same. So it carries the number of its transaction,
 /// and the group knows which have ended.
-final class TransactionConfirmations {
+public final class TransactionConfirmations {
     private final OpenTransactions transactions;
     private final TopicLookup topics;
     private final Supplier<CompletableFuture<Optional<String>>> topicCreation;
 
     /// @param topicCreation one attempt to make the groups' topic; completes with why not
-    TransactionConfirmations(
+    public TransactionConfirmations(
             OpenTransactions transactions,
             TopicLookup topics,
             Supplier<CompletableFuture<Optional<String>>> topicCreation) {
@@ -34,7 +34,7 @@ final class TransactionConfirmations {
     }
 
     /// A request with a transaction as the group's coordinator wants it. Fails with a [RelayException].
-    CompletableFuture<CommitOffsetsRequest> confirmed(CommitOffsetsRequest request) {
+    public CompletableFuture<CommitOffsetsRequest> confirmed(CommitOffsetsRequest request) {
         var transaction = request.getTransaction();
         var epoch = (short) transaction.getProducerEpoch();
         if (transaction.getTransactionalId().isEmpty() || epoch != transaction.getProducerEpoch() || epoch < 0) {

@@ -1,28 +1,28 @@
 package io.weirlog.server.group;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.TopicLookup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Brings the ends of transactions to the groups that this broker coordinates.
-final class TransactionEnds {
+public final class TransactionEnds {
     private final Coordinators<GroupRequest, GroupReply> coordinators;
     private final TopicLookup topics;
 
-    TransactionEnds(Coordinators<GroupRequest, GroupReply> coordinators, TopicLookup topics) {
+    public TransactionEnds(Coordinators<GroupRequest, GroupReply> coordinators, TopicLookup topics) {
         this.coordinators = coordinators;
         this.topics = topics;
     }
 
-    /// See [Groups#endOffsets].
-    CompletableFuture<MarkerAppendResult> end(int partition, TransactionMarker marker, long deadlineNanos) {
+    /// See `GroupServices.endOffsets`.
+    public CompletableFuture<MarkerAppendResult> end(int partition, TransactionMarker marker, long deadlineNanos) {
         var topic = OffsetsTopic.in(topics.image());
         if (topic.isEmpty()) {
             return CompletableFuture.completedFuture(new MarkerAppendResult.NotLeader());

@@ -11,6 +11,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weirlog.server.metrics.NodeMeters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -38,12 +39,12 @@ public final class HttpPort implements AutoCloseable {
     private final Routes routes = new Routes();
     private final NodeMeters meters;
     private final Readiness readiness;
-    private final HttpDoor door;
+    private final HttpAuthorizer door;
     private final Channel listening;
     private volatile Optional<JsonApi> api = Optional.empty();
     private volatile Optional<ConsolePages> console = Optional.empty();
 
-    private HttpPort(InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpDoor door)
+    private HttpPort(InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpAuthorizer door)
             throws IOException {
         this.door = door;
         this.meters = meters;
@@ -65,7 +66,7 @@ public final class HttpPort implements AutoCloseable {
 
     /// @param door for the metrics, which name topics
     /// @throws IOException if the address cannot be listened on
-    public static HttpPort open(InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpDoor door)
+    public static HttpPort open(InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpAuthorizer door)
             throws IOException {
         return new HttpPort(address, meters, readiness, door);
     }

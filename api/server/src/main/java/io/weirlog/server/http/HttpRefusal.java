@@ -1,6 +1,6 @@
 package io.weirlog.server.http;
 
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.Problem;
 import java.util.List;
 

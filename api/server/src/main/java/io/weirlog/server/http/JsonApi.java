@@ -6,8 +6,8 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import io.weirlog.server.request.Origin;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Optional;
@@ -34,17 +34,18 @@ public final class JsonApi {
     private final Channel channel;
     private final RpcCalls rpcs;
     private final Optional<Masks> records;
-    private final StrangersPages strangers;
-    private final HttpDoor door;
+    private final OriginCheck strangers;
+    private final HttpAuthorizer door;
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
     /// @param records what is hidden of them; empty: none are shown
-    private JsonApi(Channel channel, RpcCalls rpcs, Optional<Masks> records, Set<String> ownNames, HttpDoor door) {
+    private JsonApi(
+            Channel channel, RpcCalls rpcs, Optional<Masks> records, Set<String> ownNames, HttpAuthorizer door) {
         this.door = door;
         this.channel = channel;
         this.rpcs = rpcs;
         this.records = records;
-        this.strangers = new StrangersPages(ownNames);
+        this.strangers = new OriginCheck(ownNames);
     }
 
     /// Gives everything: records too, and who may do what, and changes all that can be changed.
@@ -53,12 +54,12 @@ public final class JsonApi {
     /// @param ownNames by which it is reached, in lower case
     /// @param maskedFields of records, whose values nobody is shown
     /// @param door for the list of what is served
-    public static JsonApi whole(Channel channel, Set<String> ownNames, Set<String> maskedFields, HttpDoor door) {
+    public static JsonApi whole(Channel channel, Set<String> ownNames, Set<String> maskedFields, HttpAuthorizer door) {
         return new JsonApi(channel, new RpcCalls(false), Optional.of(new Masks(maskedFields)), ownNames, door);
     }
 
     /// Tells how the cluster is, and changes nothing.
-    public static JsonApi watching(Channel channel, Set<String> ownNames, HttpDoor door) {
+    public static JsonApi watching(Channel channel, Set<String> ownNames, HttpAuthorizer door) {
         return new JsonApi(channel, new RpcCalls(true), Optional.empty(), ownNames, door);
     }
 
@@ -91,7 +92,7 @@ public final class JsonApi {
         var headers = new Metadata();
         call.authorization().ifPresent(shown -> headers.put(AUTHORIZATION, shown));
         return ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(headers), Origin.onBehalfOf(call.client()));
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers), RequestOrigin.onBehalfOf(call.client()));
     }
 
     private HttpAnswer routed(HttpCall call) throws HttpRefusal {

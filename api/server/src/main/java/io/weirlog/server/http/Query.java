@@ -2,7 +2,7 @@ package io.weirlog.server.http;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;

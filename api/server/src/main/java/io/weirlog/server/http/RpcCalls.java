@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ClientCalls;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;

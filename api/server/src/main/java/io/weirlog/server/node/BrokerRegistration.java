@@ -11,6 +11,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.node.directory.CleanShutdownFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,8 +56,8 @@ record BrokerRegistration(
     ///     while nobody answers, has written nothing, and has stopped as cleanly as before.
     MetadataReply.BrokerRegistered register(Path cleanStop)
             throws NodeStartException, InterruptedException, IOException {
-        var registered = register(CleanStop.read(cleanStop));
-        CleanStop.remove(cleanStop);
+        var registered = register(CleanShutdownFile.read(cleanStop));
+        CleanShutdownFile.remove(cleanStop);
         return registered;
     }
 

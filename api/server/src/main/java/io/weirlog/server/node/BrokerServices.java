@@ -5,62 +5,66 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
+import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.Broker;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.TopicRates;
-import io.weirlog.server.TopicSettings;
-import io.weirlog.server.admin.AccessApi;
-import io.weirlog.server.admin.AdminApi;
-import io.weirlog.server.admin.ClusterApi;
-import io.weirlog.server.admin.ExplainApi;
-import io.weirlog.server.admin.FlappingReplicas;
-import io.weirlog.server.admin.RecordDeletions;
-import io.weirlog.server.admin.RecordSkips;
-import io.weirlog.server.admin.Snapshots;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.consume.ConsumerApi;
-import io.weirlog.server.consume.PartitionReads;
 import io.weirlog.server.explain.TroubleTimes;
-import io.weirlog.server.group.Groups;
 import io.weirlog.server.group.OffsetsTopic;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.internal.BrokerApi;
-import io.weirlog.server.internal.BrokerObservations;
-import io.weirlog.server.internal.BrokerReports;
-import io.weirlog.server.internal.Inquiry;
-import io.weirlog.server.internal.LostOffsets;
-import io.weirlog.server.internal.MetadataSpread;
-import io.weirlog.server.internal.NodeIdentity;
-import io.weirlog.server.internal.NodeVersions;
-import io.weirlog.server.internal.OwnObservations;
-import io.weirlog.server.internal.OwnReplicas;
-import io.weirlog.server.internal.OwnReport;
-import io.weirlog.server.internal.TopicOpenings;
-import io.weirlog.server.produce.BatchAppends;
-import io.weirlog.server.produce.ProducerApi;
-import io.weirlog.server.produce.ProducerIds;
-import io.weirlog.server.produce.RefusedAppends;
+import io.weirlog.server.grpc.GrpcListener;
+import io.weirlog.server.grpc.MonitoringInterceptor;
+import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.grpc.QuotaInterceptor;
+import io.weirlog.server.grpc.admin.AccessApi;
+import io.weirlog.server.grpc.admin.AdminApi;
+import io.weirlog.server.grpc.admin.ClusterApi;
+import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
+import io.weirlog.server.grpc.admin.ExplainApi;
+import io.weirlog.server.grpc.admin.FlappingReplicas;
+import io.weirlog.server.grpc.admin.RecordSkips;
+import io.weirlog.server.grpc.admin.Snapshots;
+import io.weirlog.server.grpc.auth.AccessControl;
+import io.weirlog.server.grpc.consume.ConsumerApi;
+import io.weirlog.server.grpc.group.GroupServices;
+import io.weirlog.server.grpc.produce.ProducerApi;
+import io.weirlog.server.grpc.transaction.ServiceLogs;
+import io.weirlog.server.grpc.transaction.TransactionServices;
+import io.weirlog.server.listener.ClientListener;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.metrics.TopicRates;
+import io.weirlog.server.network.ClientConnections;
+import io.weirlog.server.network.ClientThreads;
+import io.weirlog.server.network.InboundRequestLimiter;
+import io.weirlog.server.partition.BatchAppends;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.partition.PartitionReads;
+import io.weirlog.server.partition.ProducerIds;
+import io.weirlog.server.partition.RefusedAppends;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.partition.TopicSettings;
+import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.peer.MetadataPropagation;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.quota.Quotas;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.request.Arrivals;
-import io.weirlog.server.request.ClientConnections;
-import io.weirlog.server.request.MonitoringInterceptor;
-import io.weirlog.server.request.OpenStreams;
+import io.weirlog.server.replication.LostOffsets;
 import io.weirlog.server.request.RequestMemory;
-import io.weirlog.server.request.RequestWatch;
-import io.weirlog.server.request.ThrottledCalls;
-import io.weirlog.server.request.TopicLookup;
-import io.weirlog.server.security.AccessControl;
 import io.weirlog.server.security.OpenPorts;
-import io.weirlog.server.transaction.ServiceLogs;
-import io.weirlog.server.transaction.Transactions;
+import io.weirlog.server.status.BrokerApi;
+import io.weirlog.server.status.BrokerObservations;
+import io.weirlog.server.status.BrokerReporter;
+import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.LocalObservations;
+import io.weirlog.server.status.NodeVersions;
+import io.weirlog.server.status.ReplicaReporter;
 import io.weirlog.wire.DataPlane;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -87,10 +91,10 @@ final class BrokerServices implements AutoCloseable {
     private final NodeMetadata metadata;
     private final BrokerStorage storage;
     private final ReplicaManager partitions;
-    private final Broker broker;
+    private final BrokerMetadataPublisher broker;
     private final TopicSettings settings;
     private final ExecutorService executor;
-    private final Parts parts = new Parts();
+    private final ResourceStack parts = new ResourceStack();
     private final ProducerIds producerIds;
     private final OpenStreams openStreams;
     private final List<ServerServiceDefinition> relayed = new ArrayList<>();
@@ -113,7 +117,7 @@ final class BrokerServices implements AutoCloseable {
             NodeIdentity identity,
             NodeMetadata metadata,
             BrokerStorage storage,
-            Broker broker,
+            BrokerMetadataPublisher broker,
             TopicSettings settings,
             Surroundings surroundings)
             throws NodeStartException {
@@ -143,7 +147,7 @@ final class BrokerServices implements AutoCloseable {
         var facts = new NodeFacts(identity.clusterId(), config.nodeId(), BuildInfo.VERSION, config.limits());
         var topics = new TopicLookup(metadata.feed(), config.nodeId(), metadata::caughtUp, executor);
         followers.addAll(topics.listeners());
-        var watch = parts.opened(new RequestWatch(config.nodeId(), config.limits(), registry));
+        var watch = parts.opened(new RequestMonitor(config.nodeId(), config.limits(), registry));
         var memory = new RequestMemory(config.limits());
         var unread = RequestMemory.ofTheTransport(config.limits());
         var surroundings =
@@ -157,7 +161,7 @@ final class BrokerServices implements AutoCloseable {
                 registry));
         var openings = new TopicOpenings(identity, metadata.feed(), broker, metadata.connections(), executor);
         // Complete before any coordinator follows the metadata.
-        var offsets = new CompletableFuture<Groups>();
+        var offsets = new CompletableFuture<GroupServices>();
         var transactions = transactions(topics, openings, relay, offsets);
         var appends = new BatchAppends(metadata.feed(), settings, partitions, surroundings, transactions.open());
         var producer = parts.opened(producer(facts, topics, appends, watch, Optional.of(relay)));
@@ -167,14 +171,14 @@ final class BrokerServices implements AutoCloseable {
         relayed.add(producer(facts, known, appends, watch, Optional.empty()).definition());
         relayed.add(
                 parts.opened(consumer(facts, known, Optional.empty(), unread)).definition(Optional.empty()));
-        relayed.add(new RecordDeletions(known, partitions, executor, Optional.empty()).relayedDefinition());
-        var groups = parts.opened(new Groups(
+        relayed.add(new DeleteRecordsCalls(known, partitions, executor, Optional.empty()).relayedDefinition());
+        var groups = parts.opened(new GroupServices(
                 groups(config),
                 topics,
                 partitions,
                 metadata.requests(),
                 openings,
-                new Groups.Ways(relay, consumer::offsets),
+                new GroupServices.Ways(relay, consumer::offsets),
                 executor,
                 transactions.open()));
         offsets.complete(groups);
@@ -184,18 +188,18 @@ final class BrokerServices implements AutoCloseable {
         }
         followers.add(groups.coordinators());
         relayed.add(groups.coordinatorApi().bindService());
-        var report = new OwnReport(
+        var report = new BrokerReporter(
                 topics,
                 partitions,
                 storage.reserve(),
                 groups.coordinators(),
-                new OwnReplicas.Appends(surroundings.refused(), watch.slowest()),
+                new ReplicaReporter.Appends(surroundings.refused(), watch.slowest()),
                 registry);
-        var inquiry = new Inquiry(identity, metadata.connections(), executor);
+        var inquiry = new BrokerFanOut(identity, metadata.connections(), executor);
         var reports = new BrokerReports(identity, report, inquiry);
         var connections = parts.opened(new ClientConnections(config.limits().clients(), registry));
         var rates = parts.opened(new TopicRates(partitions, relay.timers()));
-        var own = new OwnObservations(partitions, storage.reserve(), rates, connections.clients());
+        var own = new LocalObservations(partitions, storage.reserve(), rates, connections.clients());
         var observations = new BrokerObservations(identity, own, inquiry);
         forNodes.add(new BrokerApi(identity, metadata.feed(), broker, partitions, report, own).bindService());
         var versions = new NodeVersions(identity, metadata.controllers(), metadata.connections(), executor);
@@ -210,7 +214,7 @@ final class BrokerServices implements AutoCloseable {
                 reports,
                 observations,
                 partitions,
-                new RecordDeletions(topics, partitions, executor, Optional.of(relay)),
+                new DeleteRecordsCalls(topics, partitions, executor, Optional.of(relay)),
                 new RecordSkips(topics, new LostOffsets(identity, partitions, inquiry)),
                 config.newTopics(),
                 executor);
@@ -219,12 +223,12 @@ final class BrokerServices implements AutoCloseable {
                 new Snapshots(topics, metadata.controllers(), quorum::voters, reports, versions, flapping, times);
         var quotas = parts.opened(new Quotas(System::nanoTime, registry));
         followers.add(quotas);
-        var arrivals = new Arrivals(config.limits());
+        var arrivals = new InboundRequestLimiter(config.limits());
         watch.measure("unread", unread::bytesInUse);
         watch.measure("append", memory::bytesInUse);
         watch.measure("arriving", arrivals::bytesInUse);
         var transactionApi = transactions.api(new ServiceLogs(producer, groups.port()), memory);
-        var spread = new MetadataSpread(identity, metadata.feed(), metadata.connections(), executor);
+        var spread = new MetadataPropagation(identity, metadata.feed(), metadata.connections(), executor);
         List<ServerServiceDefinition> services = List.of(
                 producer.definition(),
                 consumer.definition(Optional.of(groups.port())),
@@ -241,7 +245,7 @@ final class BrokerServices implements AutoCloseable {
         AccessControl.requireRows(services);
         // The last one sees a call first.
         var guards = new ArrayList<ServerInterceptor>();
-        guards.add(new ThrottledCalls(quotas, chargingThemselves(protocols), openStreams, executor));
+        guards.add(new QuotaInterceptor(quotas, chargingThemselves(protocols), openStreams, executor));
         guards.addAll(access.doors());
         guards.add(new MonitoringInterceptor(watch, config.limits()));
         guards.add(connections);
@@ -292,9 +296,9 @@ final class BrokerServices implements AutoCloseable {
     }
 
     /// @param offsets write the markers of `__offsets`
-    private Transactions transactions(
-            TopicLookup topics, TopicOpenings openings, Relay relay, CompletableFuture<Groups> offsets) {
-        var transactions = parts.opened(new Transactions(
+    private TransactionServices transactions(
+            TopicLookup topics, TopicOpenings openings, Relay relay, CompletableFuture<GroupServices> offsets) {
+        var transactions = parts.opened(new TransactionServices(
                 topics,
                 partitions,
                 (id, marker, epochRises, deadlineNanos) -> OffsetsTopic.in(topics.image())
@@ -379,7 +383,7 @@ final class BrokerServices implements AutoCloseable {
     }
 
     private ProducerApi producer(
-            NodeFacts facts, TopicLookup topics, BatchAppends appends, RequestWatch watch, Optional<Relay> relay) {
+            NodeFacts facts, TopicLookup topics, BatchAppends appends, RequestMonitor watch, Optional<Relay> relay) {
         return new ProducerApi(
                 facts,
                 openStreams,

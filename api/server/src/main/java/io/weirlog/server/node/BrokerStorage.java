@@ -10,11 +10,13 @@ import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.replication.directory.TimedStorage;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.DiskReserve;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.network.PooledBuffers;
+import io.weirlog.server.node.directory.BrokerDirectories;
+import io.weirlog.server.partition.DiskReserve;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.BrokerTransport;
 import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
@@ -34,8 +36,8 @@ final class BrokerStorage implements AutoCloseable {
     private static final int SHARD_INBOX_APPENDS_MAX = 16_384;
     private static final Duration RETENTION_INTERVAL = Duration.ofMinutes(1);
 
-    private final Parts parts = new Parts();
-    private final DataFolders folders;
+    private final ResourceStack parts = new ResourceStack();
+    private final BrokerDirectories folders;
     private final MetadataIsrController isrController;
     private final DiskReserve reserve;
     private final BufferSource buffers = new PooledBuffers();
@@ -51,7 +53,7 @@ final class BrokerStorage implements AutoCloseable {
         this.metadata = metadata;
         var logs = config.logs();
         try {
-            folders = parts.opened(DataFolders.open(logs.directories(), config.dataDir(), identity));
+            folders = parts.opened(BrokerDirectories.open(logs.directories(), config.dataDir(), identity));
             folders.directories().stream()
                     .filter(directory -> directory.problem().isEmpty())
                     .map(DataDirectory::path)

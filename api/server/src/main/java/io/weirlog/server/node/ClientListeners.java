@@ -1,6 +1,7 @@
 package io.weirlog.server.node;
 
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.listener.ClientListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

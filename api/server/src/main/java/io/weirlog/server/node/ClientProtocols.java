@@ -4,6 +4,7 @@ import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
+import io.weirlog.server.listener.ClientPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -36,7 +36,7 @@ final class DiskWatchdog implements AutoCloseable {
     private final MeterRegistry registry;
     private final List<Disk> disks = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Parts parts = new Parts();
+    private final ResourceStack parts = new ResourceStack();
     private final ScheduledExecutorService thread = executor("weirlog-disk-watchdog");
 
     private record Disk(Path directory, DiskWatch watch, LongSupplier otherWaitMillis) {}

@@ -6,24 +6,26 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
-import io.weirlog.server.http.HttpDoor;
+import io.weirlog.server.controller.Controllers;
+import io.weirlog.server.grpc.auth.AccessControl;
+import io.weirlog.server.http.HttpAuthorizer;
 import io.weirlog.server.http.HttpPort;
 import io.weirlog.server.http.JsonApi;
-import io.weirlog.server.http.NodeMeters;
 import io.weirlog.server.http.Readiness;
-import io.weirlog.server.internal.Controllers;
-import io.weirlog.server.internal.InternalListener;
-import io.weirlog.server.internal.NodeApi;
-import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.listener.ClientPort;
+import io.weirlog.server.metrics.NodeMeters;
+import io.weirlog.server.network.InboundRequestLimiter;
+import io.weirlog.server.node.directory.NodeDirectory;
+import io.weirlog.server.peer.InternalListener;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
-import io.weirlog.server.request.Arrivals;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.request.ServerProblems;
-import io.weirlog.server.security.AccessControl;
 import io.weirlog.server.security.OpenPorts;
+import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.Problem;
 import java.io.IOException;
@@ -54,7 +56,7 @@ public final class Node implements AutoCloseable {
     private static final long LAST_TASKS_SECONDS_MAX = 2;
 
     private final NodeConfig config;
-    private final Parts parts = new Parts();
+    private final ResourceStack parts = new ResourceStack();
     private final String clusterId;
     private final NodeMetadata metadata;
     private final InternalListener internal;
@@ -72,7 +74,7 @@ public final class Node implements AutoCloseable {
         var protocols = ClientProtocols.configured(config, ports);
         try {
             var directory = parts.opened(
-                    NodeFolder.open(config.dataDir(), config.nodeId(), config.clusterId(), !config.joinsOthers()));
+                    NodeDirectory.open(config.dataDir(), config.nodeId(), config.clusterId(), !config.joinsOthers()));
             clusterId = directory.clusterId();
             var identity = new NodeIdentity(clusterId, config.nodeId());
             var executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -155,7 +157,7 @@ public final class Node implements AutoCloseable {
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
         http.ifPresent(port -> {
-            HttpDoor door = (client, authorization) ->
+            HttpAuthorizer door = (client, authorization) ->
                     access.get().flatMap(control -> control.strangerRefusal(client, authorization));
             if (network.httpRecords()) {
                 port.serve(JsonApi.whole(
@@ -222,7 +224,7 @@ public final class Node implements AutoCloseable {
             throws NodeStartException {
         var host = config.cluster().internalHost();
         int port = config.network().internalPort();
-        var arrivals = new Arrivals(config.limits());
+        var arrivals = new InboundRequestLimiter(config.limits());
         var streams = ReplicationApi.streams();
         try {
             return new InternalListener(

@@ -7,21 +7,24 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.server.Broker;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.TopicSettings;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.http.NodeMeters;
+import io.weirlog.server.controller.BrokerLifecycleManager;
+import io.weirlog.server.controller.LateDisks;
+import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.http.Readiness;
-import io.weirlog.server.internal.BrokerLife;
-import io.weirlog.server.internal.LateDisks;
-import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.metrics.BrokerMeters;
+import io.weirlog.server.metrics.NodeMeters;
+import io.weirlog.server.metrics.ReplicationMeters;
+import io.weirlog.server.node.directory.CleanShutdownFile;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.partition.TopicSettings;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.CallerHeader;
 import io.weirlog.server.replication.ReplicationApi;
-import io.weirlog.server.request.Origin;
-import io.weirlog.server.security.AccessControl;
+import io.weirlog.server.request.RequestOrigin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,16 +64,16 @@ final class NodeBroker implements AutoCloseable {
     private final NodeIdentity identity;
     private final NodeMetadata metadata;
     private final Path cleanStop;
-    private final Parts parts = new Parts();
+    private final ResourceStack parts = new ResourceStack();
     private final BrokerStorage storage;
     private final ReplicaManager partitions;
     private final ReplicationApi replication;
-    private final Broker broker;
+    private final BrokerMetadataPublisher broker;
     private final BrokerServices services;
     private final UUID incarnation = UUID.randomUUID();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private volatile @Nullable BrokerLife life;
+    private volatile @Nullable BrokerLifecycleManager life;
     /// There once the broker serves clients.
     private volatile @Nullable CatchUp catchUp;
 
@@ -108,7 +111,7 @@ final class NodeBroker implements AutoCloseable {
                     partitions.replicationStats(),
                     storage.streamThreads());
             var settings = new TopicSettings(config.logs().producerExpiration());
-            this.broker = new Broker(config.nodeId(), partitions, settings);
+            this.broker = new BrokerMetadataPublisher(config.nodeId(), partitions, settings);
             this.services = parts.opened(new BrokerServices(
                     config,
                     identity,
@@ -145,7 +148,7 @@ final class NodeBroker implements AutoCloseable {
         offered.add(replication.definition(storage.buffers()));
         services.relayed()
                 .forEach(service -> offered.add(
-                        ServerInterceptors.intercept(service, CallerHeader.gate(identity), Origin.reading())));
+                        ServerInterceptors.intercept(service, CallerHeader.gate(identity), RequestOrigin.reading())));
         return offered;
     }
 
@@ -154,7 +157,7 @@ final class NodeBroker implements AutoCloseable {
     /// @param internal where other nodes reach this one
     void start(Endpoint internal) throws NodeStartException {
         try {
-            new FamiliarMetadata(config, metadata.feed(), stopping).await();
+            new QuorumIdentityCheck(config, metadata.feed(), stopping).await();
             // Before any partition is opened: a new life of the broker gives its partitions new leader epochs.
             var registered = registration(internal).register(cleanStop);
             storage.registered(registered.epoch());
@@ -167,7 +170,7 @@ final class NodeBroker implements AutoCloseable {
             OpenFileLimit.ofThisProcess()
                     .ifPresent(
                             max -> OpenFileLimit.warning(max, partitions.size()).ifPresent(LOG::warn));
-            var begun = new BrokerLife(
+            var begun = new BrokerLifecycleManager(
                     identity,
                     metadata.controllers(),
                     metadata.connections(),
@@ -237,10 +240,10 @@ final class NodeBroker implements AutoCloseable {
     }
 
     private void awaitOpen(long index) throws NodeStartException, InterruptedException {
-        new OpeningWait(
+        new RecoveryWait(
                         () -> {
                             var state = partitions.recovery();
-                            return new OpeningWait.Progress(state.recovered(), state.toString());
+                            return new RecoveryWait.Progress(state.recovered(), state.toString());
                         },
                         failure,
                         stopping,
@@ -341,7 +344,7 @@ final class NodeBroker implements AutoCloseable {
         }
         try {
             if (partitions.closedCleanly()) {
-                CleanStop.write(cleanStop, begun.epoch());
+                CleanShutdownFile.write(cleanStop, begun.epoch());
             }
             if (!begun.stopped(LEAVE_MAX)) {
                 LOG.info("stopping without having been taken out of service: the controllers will notice");

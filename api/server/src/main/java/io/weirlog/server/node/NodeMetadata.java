@@ -19,21 +19,22 @@ import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.admin.QuorumApi;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.controller.Controller;
+import io.weirlog.server.controller.ControllerApi;
+import io.weirlog.server.controller.Controllers;
+import io.weirlog.server.controller.FeedServer;
+import io.weirlog.server.controller.IndexWaiters;
+import io.weirlog.server.controller.InternalTopicMaintenance;
+import io.weirlog.server.controller.MetadataBarrier;
+import io.weirlog.server.controller.ProposalRouter;
+import io.weirlog.server.controller.ReadYourWritesClient;
+import io.weirlog.server.controller.RemoteFeed;
+import io.weirlog.server.grpc.admin.QuorumApi;
 import io.weirlog.server.http.Readiness;
-import io.weirlog.server.internal.CaughtUpClient;
-import io.weirlog.server.internal.Controller;
-import io.weirlog.server.internal.ControllerApi;
-import io.weirlog.server.internal.Controllers;
-import io.weirlog.server.internal.FeedServer;
-import io.weirlog.server.internal.IndexWaiters;
-import io.weirlog.server.internal.InternalTopicUpkeep;
-import io.weirlog.server.internal.NewestMetadata;
-import io.weirlog.server.internal.NodeConnections;
-import io.weirlog.server.internal.NodeIdentity;
-import io.weirlog.server.internal.ProposalRouter;
-import io.weirlog.server.internal.RemoteFeed;
+import io.weirlog.server.metrics.ClusterMeters;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.QuorumServiceGrpc;
 import java.nio.file.Files;
@@ -68,14 +69,14 @@ final class NodeMetadata implements AutoCloseable {
     private final NodeIdentity identity;
     private final NodeTls tls;
     private final DiskWatchdog disks;
-    private final Parts parts = new Parts();
+    private final ResourceStack parts = new ResourceStack();
     private final Optional<MetadataQuorum> quorum;
     private final NodeConnections connections;
     private final Controllers controllers;
     private final MetadataFeed feed;
     private final MetadataClient client;
     private final MetadataClient requests;
-    private final NewestMetadata newest;
+    private final MetadataBarrier newest;
     private final List<BindableService> services = new ArrayList<>();
     /// Whether this node had no metadata before.
     private final boolean startsEmpty;
@@ -101,8 +102,8 @@ final class NodeMetadata implements AutoCloseable {
                 .map(parts::opened);
         disks = parts.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
         connections = parts.opened(new NodeConnections(tls, executor));
-        var ownMember = quorum.map(
-                own -> parts.opened(new OwnMember(own, disks.watch(directory, directory, own::flushWaitMillis))));
+        var ownMember = quorum.map(own ->
+                parts.opened(new LocalQuorumMember(own, disks.watch(directory, directory, own::flushWaitMillis))));
         controllers = new Controllers(
                 config.nodeId(), internalAddresses(config), ownMember.map(own -> (Supplier<QuorumRole>) own::role));
         feed = quorum.map(own -> (MetadataFeed) own.feed())
@@ -118,10 +119,10 @@ final class NodeMetadata implements AutoCloseable {
         parts.opened(feed.subscribe(waiters));
         parts.opened(feed.subscribe(controllers));
         parts.opened(new ClusterMeters(meters, feed::image));
-        newest = new NewestMetadata(identity, controllers, connections, waiters, quorum.map(member ->
+        newest = new MetadataBarrier(identity, controllers, connections, waiters, quorum.map(member ->
                 (Supplier<CompletableFuture<Long>>) member::newestIndex));
-        client = new CaughtUpClient(proposing, waiters, () -> feed.image().featureLevel());
-        requests = new CaughtUpClient(
+        client = new ReadYourWritesClient(proposing, waiters, () -> feed.image().featureLevel());
+        requests = new ReadYourWritesClient(
                 parts.opened(new ProposingClient(router, PROPOSAL_MAX, executor, controllers::outage)),
                 waiters,
                 () -> feed.image().featureLevel());
@@ -137,7 +138,7 @@ final class NodeMetadata implements AutoCloseable {
                             EAGER_HEARTBEAT_MILLIS),
                     config.cluster().balance()));
             own.complete(controller);
-            parts.opened(new InternalTopicUpkeep(
+            parts.opened(new InternalTopicMaintenance(
                     quorum.get()::role,
                     quorum.get()::submit,
                     feed,
@@ -194,7 +195,7 @@ final class NodeMetadata implements AutoCloseable {
             boolean joins = quorum.get().role() instanceof QuorumRole.NotVoter;
             try {
                 if (listed && joins) {
-                    new SelfAddition(config, connections).attempt();
+                    new VoterAutoJoin(config, connections).attempt();
                     quorum.get().awaitReady(ADDITION_INTERVAL);
                 } else {
                     quorum.get().awaitReady(alone ? READY_MAX : READY_REPORT_INTERVAL);
@@ -244,7 +245,7 @@ final class NodeMetadata implements AutoCloseable {
             try {
                 switch (client.propose(command).join()) {
                     case MetadataReply.Done _ -> {
-                        new FoundingLevel(config, feed, client).agree(startsEmpty);
+                        new InitialFeatureLevel(config, feed, client).agree(startsEmpty);
                         return;
                     }
                     case MetadataReply.Rejected(var _, var message) ->

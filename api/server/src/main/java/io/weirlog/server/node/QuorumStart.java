@@ -9,7 +9,7 @@ import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
-import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +45,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         var founders = config.cluster().controllers();
         boolean forms = former != PreviousVoterState.NONE
                 || !config.isFounderOfSeveral()
-                || new Founding(config, tls, executor).awaitForms();
+                || new QuorumBootstrap(config, tls, executor).awaitForms();
         try {
             var quorum = MetadataQuorum.start(quorumConfig(forms ? founders : others()), meters);
             try {

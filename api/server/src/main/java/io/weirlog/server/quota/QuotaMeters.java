@@ -4,8 +4,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.request.ClientIdentity;
-import io.weirlog.server.request.LogBudget;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -23,7 +23,7 @@ final class QuotaMeters implements AutoCloseable {
     private final MeterRegistry registry;
     private final Map<QuotaKey, Timer> delays = new EnumMap<>(QuotaKey.class);
     private final Map<QuotaKey, Counter> refusals = new EnumMap<>(QuotaKey.class);
-    private final LogBudget budget = new LogBudget(1, QUIET);
+    private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
 
     QuotaMeters(MeterRegistry registry) {
         this.registry = registry;

@@ -11,9 +11,9 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.Caller;
-import io.weirlog.server.internal.NodeIdentity;
-import io.weirlog.server.request.Origin;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class CallerHeader {
         var headers = new Metadata();
         headers.put(KEY, identity.callerTo(callee));
         return ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(headers), Origin.passingOn());
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers), RequestOrigin.passingOn());
     }
 
     /// Turns away who does not say that it is a node of this cluster and means this one.

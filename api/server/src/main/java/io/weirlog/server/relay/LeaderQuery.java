@@ -1,8 +1,8 @@
 package io.weirlog.server.relay;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.request.Origin;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.Problem;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,7 +66,7 @@ public final class LeaderQuery<Q, A> {
     }
 
     private final class Pending {
-        private final Executor executor = Origin.keptBy(LeaderQuery.this.executor);
+        private final Executor executor = RequestOrigin.keptBy(LeaderQuery.this.executor);
         private final List<Q> questions;
         private final long deadlineNanos;
         private final Map<Integer, A> answers = new HashMap<>();

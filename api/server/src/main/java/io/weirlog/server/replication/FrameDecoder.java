@@ -6,7 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.TooLongFrameException;
-import io.weirlog.server.request.FrameMemory;
+import io.weirlog.server.network.FrameMemory;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 

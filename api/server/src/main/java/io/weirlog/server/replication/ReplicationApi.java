@@ -14,7 +14,7 @@ import io.weirlog.internal.v1.FollowResponse;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.partition.ReplicationStats;
-import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.RawStreams;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.BufferSource;

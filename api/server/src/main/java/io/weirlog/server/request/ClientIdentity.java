@@ -92,7 +92,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
     }
 
     /// "host:port" of its connection, for logs.
-    String peer() {
+    public String peer() {
         return address.map(known -> known instanceof InetSocketAddress socket
                         ? socket.getAddress().getHostAddress() + ":" + socket.getPort()
                         : known.toString())

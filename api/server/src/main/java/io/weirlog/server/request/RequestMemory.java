@@ -10,7 +10,7 @@ public final class RequestMemory {
     private final long bytesMax;
     private final long bytesPerAddressMax;
     /// Absent if one address may hold everything.
-    private final Optional<PeerShares> shares;
+    private final Optional<AddressShares> shares;
     private final AtomicLong bytesInUse = new AtomicLong();
 
     /// What became of a request for memory.
@@ -37,7 +37,7 @@ public final class RequestMemory {
         this.bytesMax = bytesMax;
         this.bytesPerAddressMax = Math.min(bytesPerAddressMax, bytesMax);
         this.shares =
-                bytesPerAddressMax < bytesMax ? Optional.of(new PeerShares(bytesPerAddressMax)) : Optional.empty();
+                bytesPerAddressMax < bytesMax ? Optional.of(new AddressShares(bytesPerAddressMax)) : Optional.empty();
     }
 
     /// Takes `bytes` or, if they are not there, nothing.
@@ -72,7 +72,7 @@ public final class RequestMemory {
         shares.ifPresent(all -> all.giveBack(client, bytes));
     }
 
-    long bytesPerAddressMax() {
+    public long bytesPerAddressMax() {
         return bytesPerAddressMax;
     }
 

@@ -1,6 +1,6 @@
 package io.weirlog.server.security;
 
-import io.weirlog.server.request.LogBudget;
+import io.weirlog.server.LogRateLimiter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ final class IssuerKeys {
     /// count.
     private static final class InFile implements VerificationKeyResolver {
         private final Path file;
-        private final LogBudget warnings = new LogBudget(1, Duration.ofMinutes(1));
+        private final LogRateLimiter warnings = new LogRateLimiter(1, Duration.ofMinutes(1));
         private Optional<FileTime> read = Optional.empty();
         private VerificationKeyResolver keys = new JwksVerificationKeyResolver(List.of());
 

@@ -16,7 +16,7 @@ public final class LoginRefused extends Exception {
     private final Cause why;
     private final boolean expired;
 
-    LoginRefused(String message) {
+    public LoginRefused(String message) {
         this(Cause.CREDENTIALS, message);
     }
 
@@ -35,7 +35,7 @@ public final class LoginRefused extends Exception {
         return new LoginRefused(Cause.CREDENTIALS, message, true);
     }
 
-    boolean isExpired() {
+    public boolean isExpired() {
         return expired;
     }
 

@@ -3,7 +3,7 @@ package io.weirlog.server.security;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.server.request.ClientIdentity.Principal;
-import io.weirlog.server.security.Logins.Login;
+import io.weirlog.server.security.Authenticator.Login;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -15,9 +15,9 @@ final class PlainPasswords {
     private static final int REMEMBERED_MAX = 10_000;
 
     private final KnownPasswords passwords;
-    private final Recent<String, Proof> proofs = new Recent<>(REMEMBERED_MAX);
+    private final LruCache<String, Proof> proofs = new LruCache<>(REMEMBERED_MAX);
     private final byte[] secret = new byte[32];
-    private final LoginWork work = new LoginWork("password");
+    private final LoginLimiter work = new LoginLimiter("password");
 
     /// That a password was right: its hash under this process' secret, for as long as the user has the credential.
     private record Proof(ScramCredential credential, SecretBytes hash) {}
@@ -48,7 +48,7 @@ final class PlainPasswords {
         var stored =
                 work.run(() -> keys.storedKey(password, salt, known.credential().iterations()));
         if (!known.credential().storedKey().isEqualTo(stored) || !known.real()) {
-            throw BrokerLogins.wrongPassword();
+            throw BrokerAuthenticator.wrongPassword();
         }
         proofs.put(user, new Proof(known.credential(), SecretBytes.of(quickHash(keys, password))));
         return login(user);

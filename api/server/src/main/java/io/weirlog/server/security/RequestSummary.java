@@ -8,19 +8,19 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.weirlog.metadata.core.MetadataLimits;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.AclRule;
 import java.util.List;
 
 /// What a request for a change says, for the trail. Fields of bytes are left out: ids that mean nothing to people, and
 /// what passwords and tokens are checked by.
-final class RequestSummary {
+public final class RequestSummary {
     private static final int ELEMENTS_MAX = 20;
     private static final int DEPTH_MAX = 5;
 
     private RequestSummary() {}
 
-    static JsonObject of(Message message) {
+    public static JsonObject of(Message message) {
         return of(message, 0);
     }
 

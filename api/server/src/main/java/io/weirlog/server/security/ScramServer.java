@@ -2,8 +2,8 @@ package io.weirlog.server.security;
 
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.KnownPasswords.Known;
-import io.weirlog.server.security.Logins.Login;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// any --anything else--> refused, for good
 /// ```
 /// Channel binding is not offered. A few hashes are all the work that a broker has with it.
-final class ScramServer implements Logins.ScramExchange {
+final class ScramServer implements Authenticator.ScramExchange {
     static final int MESSAGE_BYTES_MAX = 8 * 1024;
 
     private static final int NONCE_BYTES = 24;
@@ -103,7 +103,7 @@ final class ScramServer implements Logins.ScramExchange {
         // What was invented for an unknown user fits nothing: which of the two it was does not show.
         if (!credential.storedKey().isEqualTo(keys.hash(clientKey))
                 || !former.known().real()) {
-            throw BrokerLogins.wrongPassword();
+            throw BrokerAuthenticator.wrongPassword();
         }
         done = Optional.of(new Login(new Principal.User(former.user()), Optional.empty()));
         return "v="

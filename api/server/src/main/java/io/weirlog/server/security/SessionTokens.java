@@ -4,7 +4,7 @@ import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.server.request.ClientIdentity.Principal;
-import io.weirlog.server.security.Logins.Login;
+import io.weirlog.server.security.Authenticator.Login;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 /// "wls_" and in base64url: | when it expires, in ms: 8 bytes | signature: 32 bytes | user, as UTF-8 |
 /// ```
 /// The user's credentials are signed too, so that a new password ends what the old one has begun.
-final class SessionTokens {
+public final class SessionTokens {
     static final String PREFIX = "wls_";
     static final Duration LIFETIME = Duration.ofHours(12);
 
@@ -35,7 +35,7 @@ final class SessionTokens {
     private final Clock clock;
     private final byte[] secret = new byte[32];
 
-    record Session(String token, Instant expiresAt) {}
+    public record Session(String token, Instant expiresAt) {}
 
     SessionTokens(Supplier<AccessImage> access, Clock clock) {
         this.access = access;
@@ -44,10 +44,10 @@ final class SessionTokens {
     }
 
     /// @param known from before the user has proved the password: one that was changed meanwhile begins nothing
-    Session begin(String user, AccessImage known) throws LoginRefused {
-        var credentials = known.user(user).orElseThrow(BrokerLogins::wrongPassword);
+    public Session begin(String user, AccessImage known) throws LoginRefused {
+        var credentials = known.user(user).orElseThrow(BrokerAuthenticator::wrongPassword);
         if (!access.get().user(user).equals(Optional.of(credentials))) {
-            throw BrokerLogins.wrongPassword();
+            throw BrokerAuthenticator.wrongPassword();
         }
         long expiresMillis = clock.millis() + LIFETIME.toMillis();
         var name = user.getBytes(StandardCharsets.UTF_8);

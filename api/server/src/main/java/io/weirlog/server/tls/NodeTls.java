@@ -14,8 +14,8 @@ import io.weirlog.metadata.QuorumTls;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.request.Arrivals;
-import io.weirlog.server.request.ClientConnections;
+import io.weirlog.server.network.ClientConnections;
+import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.tls.TlsFileException;
 import io.weirlog.tls.TlsKeys;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class NodeTls implements AutoCloseable {
     /// live long.
     private static final int SESSION_SECONDS_MAX = 1;
 
-    private final Refusals refusals;
+    private final RefusedConnections refusals;
     private final Optional<Active> active;
 
     private record Active(
@@ -41,19 +41,19 @@ public final class NodeTls implements AutoCloseable {
             SslContext clients,
             SslContext nodes,
             SslContext outgoing,
-            TlsWatch watch) {}
+            CertificateReloader watch) {}
 
     /// How the node reaches itself, and by which name its certificate knows it.
     public record Own(String address, String name) {}
 
-    private NodeTls(Refusals refusals, Optional<Active> active) {
+    private NodeTls(RefusedConnections refusals, Optional<Active> active) {
         this.refusals = refusals;
         this.active = active;
     }
 
     /// Nothing is secured.
     public static NodeTls off(MeterRegistry meters) {
-        return new NodeTls(new Refusals(meters), Optional.empty());
+        return new NodeTls(new RefusedConnections(meters), Optional.empty());
     }
 
     /// Reads the files, and goes on to watch them.
@@ -62,7 +62,7 @@ public final class NodeTls implements AutoCloseable {
         if (config.isEmpty()) {
             return off(meters);
         }
-        var refusals = new Refusals(meters);
+        var refusals = new RefusedConnections(meters);
         var tls = config.get();
         try {
             var keys = TlsKeys.open(tls.files());
@@ -77,7 +77,7 @@ public final class NodeTls implements AutoCloseable {
                             SslProvider.JDK)
                     .sessionTimeout(SESSION_SECONDS_MAX)
                     .build();
-            var watch = new TlsWatch(keys, tls.reloadInterval(), meters);
+            var watch = new CertificateReloader(keys, tls.reloadInterval(), meters);
             return new NodeTls(refusals, Optional.of(new Active(tls, keys, own, clients, incoming, outgoing, watch)));
         } catch (TlsFileException e) {
             throw new NodeStartException("TLS is on, but " + e.getMessage(), e);
@@ -117,7 +117,7 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /// For the port for clients.
-    public ServerCredentials clientPort(ClientConnections connections, Arrivals arrivals) {
+    public ServerCredentials clientPort(ClientConnections connections, InboundRequestLimiter arrivals) {
         return port("client", active.map(Active::clients), connections::tryEnter, arrivals, Optional.empty());
     }
 
@@ -143,11 +143,11 @@ public final class NodeTls implements AutoCloseable {
     /// For the port for other nodes.
     ///
     /// @param streams get their connections if TLS is off
-    public ServerCredentials internalPort(Arrivals arrivals, RawStreams streams) {
+    public ServerCredentials internalPort(InboundRequestLimiter arrivals, RawStreams streams) {
         return port(
                 "internal",
                 active.map(Active::nodes),
-                GuardedPort.Gate.OPEN,
+                PortNegotiator.Gate.OPEN,
                 arrivals,
                 Optional.of(streams).filter(_ -> !isOn()));
     }
@@ -159,13 +159,13 @@ public final class NodeTls implements AutoCloseable {
     private ServerCredentials port(
             String name,
             Optional<SslContext> context,
-            GuardedPort.Gate gate,
-            Arrivals arrivals,
+            PortNegotiator.Gate gate,
+            InboundRequestLimiter arrivals,
             Optional<RawStreams> streams) {
         var begin = context.map(InternalProtocolNegotiators::serverTls)
                 .orElseGet(InternalProtocolNegotiators::serverPlaintext);
         return InternalNettyServerCredentials.create(
-                new GuardedPort(name, context.isPresent(), begin, gate, arrivals, streams, refusals));
+                new PortNegotiator(name, context.isPresent(), begin, gate, arrivals, streams, refusals));
     }
 
     /// A connection to another node's port for nodes, or to this node's own.

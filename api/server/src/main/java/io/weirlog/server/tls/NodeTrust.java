@@ -21,12 +21,12 @@ final class NodeTrust {
     }
 
     /// For connections that this node makes: what it refuses would be known to nobody.
-    static X509ExtendedTrustManager outgoing(TlsKeys keys, List<IdentityPattern> nodes, Refusals refusals) {
+    static X509ExtendedTrustManager outgoing(TlsKeys keys, List<IdentityPattern> nodes, RefusedConnections refusals) {
         return new Telling("other nodes'", incoming(keys, nodes), refusals);
     }
 
     /// For the quorum's port and connections, whose handshakes happen out of sight.
-    static X509ExtendedTrustManager both(TlsKeys keys, List<IdentityPattern> nodes, Refusals refusals) {
+    static X509ExtendedTrustManager both(TlsKeys keys, List<IdentityPattern> nodes, RefusedConnections refusals) {
         return new Telling("raft", incoming(keys, nodes), refusals);
     }
 
@@ -39,9 +39,9 @@ final class NodeTrust {
     private static final class Telling extends X509ExtendedTrustManager {
         private final String port;
         private final X509ExtendedTrustManager inner;
-        private final Refusals refusals;
+        private final RefusedConnections refusals;
 
-        Telling(String port, X509ExtendedTrustManager inner, Refusals refusals) {
+        Telling(String port, X509ExtendedTrustManager inner, RefusedConnections refusals) {
             this.port = port;
             this.inner = inner;
             this.refusals = refusals;

@@ -1,7 +1,7 @@
 package io.weirlog.server.transaction;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,20 +11,20 @@ import java.util.concurrent.TimeUnit;
 public final class LocalMarkers {
     private final Log log;
 
-    /// Where markers go: see [io.weirlog.replication.ReplicaManager] for records, and [io.weirlog.server.group.Groups]
-    /// for committed offsets.
+    /// Where markers go: see [io.weirlog.replication.ReplicaManager] for records, and
+    /// [io.weirlog.server.grpc.group.GroupServices] for committed offsets.
     @FunctionalInterface
     public interface Log {
         CompletableFuture<MarkerAppendResult> appendMarker(
                 TopicPartition id, TransactionMarker marker, boolean epochRises, long deadlineNanos);
     }
 
-    LocalMarkers(Log log) {
+    public LocalMarkers(Log log) {
         this.log = log;
     }
 
     /// What became of each, in their order, after this time at the latest.
-    CompletableFuture<List<MarkerAppendResult>> write(List<PartitionMarker> markers, long waitMillisMax) {
+    public CompletableFuture<List<MarkerAppendResult>> write(List<PartitionMarker> markers, long waitMillisMax) {
         var deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillisMax);
         var outcomes = markers.stream()
                 .map(one -> log.appendMarker(one.partition(), one.marker(), one.epochRises(), deadlineNanos)
@@ -36,7 +36,7 @@ public final class LocalMarkers {
     }
 
     /// Whether the partition needs the marker no more.
-    static boolean isFinal(MarkerAppendResult outcome) {
+    public static boolean isFinal(MarkerAppendResult outcome) {
         return switch (outcome) {
             case MarkerAppendResult.Written _,
                     MarkerAppendResult.AlreadyWritten _,

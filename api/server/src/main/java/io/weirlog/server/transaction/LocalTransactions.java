@@ -1,9 +1,9 @@
 package io.weirlog.server.transaction;
 
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ public final class LocalTransactions {
     private final Supplier<CompletableFuture<Optional<String>>> topicCreation;
 
     /// @param topicCreation one attempt to make the transactions' topic
-    LocalTransactions(
+    public LocalTransactions(
             Coordinators<TransactionRequest, TransactionReply> coordinators,
             Supplier<CompletableFuture<Optional<String>>> topicCreation) {
         this.coordinators = coordinators;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// The way of markers to whoever leads their partitions.
-interface MarkerLeaders {
+public interface MarkerLeaders {
     /// Where a partition's marker has to go.
     sealed interface Place {
         record At(BrokerId leader) implements Place {}

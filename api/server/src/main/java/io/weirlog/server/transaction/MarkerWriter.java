@@ -2,11 +2,11 @@ package io.weirlog.server.transaction;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// done when its life ends, the next one begins anew.
 ///
 /// There is one ending for each transactional id at most, so the coordinators' own bounds hold here, too.
-final class MarkerWriter {
+public final class MarkerWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerWriter.class);
 
     /// In one message.
@@ -47,7 +47,7 @@ final class MarkerWriter {
 
     /// @param executor runs what may block
     /// @param timers for short tasks that do not block
-    MarkerWriter(MarkerLeaders leaders, Executor executor, ScheduledExecutorService timers) {
+    public MarkerWriter(MarkerLeaders leaders, Executor executor, ScheduledExecutorService timers) {
         this.leaders = leaders;
         this.executor = executor;
         this.timers = timers;

@@ -6,22 +6,22 @@ import io.weirlog.internal.v1.MarkerResult;
 import io.weirlog.internal.v1.ProducerRef;
 import io.weirlog.internal.v1.TransactionCoordinatorServiceGrpc;
 import io.weirlog.internal.v1.WriteMarkersRequest;
-import io.weirlog.log.TransactionMarker;
-import io.weirlog.log.TransactionMarker.Outcome;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.record.TransactionMarker.Outcome;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
-import io.weirlog.server.request.TopicLookup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// Brings markers to the leaders that the metadata name: this broker, or others by one call each.
-final class RelayedMarkers implements MarkerLeaders {
+public final class RelayedMarkers implements MarkerLeaders {
     /// A partition that takes longer has no quorum, and is asked again.
-    static final int WAIT_MILLIS_MAX = 1_000;
+    public static final int WAIT_MILLIS_MAX = 1_000;
     /// For the way there and back.
     private static final int TRAVEL_MILLIS = 500;
 
@@ -29,7 +29,7 @@ final class RelayedMarkers implements MarkerLeaders {
     private final LocalMarkers local;
     private final Relay relay;
 
-    RelayedMarkers(TopicLookup topics, LocalMarkers local, Relay relay) {
+    public RelayedMarkers(TopicLookup topics, LocalMarkers local, Relay relay) {
         this.topics = topics;
         this.local = local;
         this.relay = relay;
@@ -80,7 +80,7 @@ final class RelayedMarkers implements MarkerLeaders {
     private static io.weirlog.internal.v1.TransactionMarker message(PartitionMarker marker) {
         var what = marker.marker();
         return io.weirlog.internal.v1.TransactionMarker.newBuilder()
-                .setPartition(Messages.partition(marker.partition()))
+                .setPartition(TransactionMessages.partition(marker.partition()))
                 .setProducer(ProducerRef.newBuilder()
                         .setProducerId(what.producerId())
                         .setProducerEpoch(what.producerEpoch()))
@@ -91,14 +91,14 @@ final class RelayedMarkers implements MarkerLeaders {
     }
 
     /// Empty if there are too many, or one cannot be.
-    static Optional<List<PartitionMarker>> read(WriteMarkersRequest request) {
+    public static Optional<List<PartitionMarker>> read(WriteMarkersRequest request) {
         if (request.getMarkersCount() > MarkerWriter.MARKERS_MAX) {
             return Optional.empty();
         }
         List<PartitionMarker> markers = new ArrayList<>();
         for (var message : request.getMarkersList()) {
-            var partition = Messages.partition(message.getPartition());
-            var producer = Messages.producer(message.getProducer());
+            var partition = TransactionMessages.partition(message.getPartition());
+            var producer = TransactionMessages.producer(message.getProducer());
             if (partition.isEmpty() || producer.isEmpty()) {
                 return Optional.empty();
             }

@@ -1,15 +1,15 @@
 package io.weirlog.server.transaction;
 
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.transaction.TransactionConfig;
+import io.weirlog.coordinator.transaction.TransactionError;
+import io.weirlog.coordinator.transaction.TransactionMachine;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.CoordinatorKind;
 import io.weirlog.server.coordinator.CoordinatorMachine;
 import io.weirlog.server.coordinator.CoordinatorTopic;
-import io.weirlog.server.coordinator.MemoryBudget;
-import io.weirlog.server.transaction.core.RefusalReason;
-import io.weirlog.server.transaction.core.TransactionConfig;
-import io.weirlog.server.transaction.core.TransactionMachine;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Transactional producers as one kind of coordinators.
-final class TransactionKind implements CoordinatorKind<TransactionRequest, TransactionReply> {
+public final class TransactionKind implements CoordinatorKind<TransactionRequest, TransactionReply> {
     private static final Subject SUBJECT = new Subject("transaction", "transactions", "transactional_id");
 
     private final TransactionConfig config;
@@ -26,7 +26,8 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
     private final MarkerWriter markers;
 
     /// @param producerIds gives one that nobody else has
-    TransactionKind(TransactionConfig config, Supplier<CompletableFuture<Long>> producerIds, MarkerWriter markers) {
+    public TransactionKind(
+            TransactionConfig config, Supplier<CompletableFuture<Long>> producerIds, MarkerWriter markers) {
         this.config = config;
         this.producerIds = producerIds;
         this.markers = markers;
@@ -58,14 +59,14 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
         markers.serve(coordinator);
     }
 
-    private static TransactionReply.Refused refused(RefusalReason reason, String message) {
+    private static TransactionReply.Refused refused(TransactionError reason, String message) {
         return new TransactionReply.Refused(reason, message, Optional.empty());
     }
 
     @Override
     public TransactionReply loading(Duration since, String why) {
         return refused(
-                RefusalReason.COORDINATOR_LOADING,
+                TransactionError.COORDINATOR_LOADING,
                 "the transaction's coordinator has been loading for %d ms: %s; try again"
                         .formatted(since.toMillis(), why));
     }
@@ -73,7 +74,7 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
     @Override
     public TransactionReply busy(int requestsMax) {
         return refused(
-                RefusalReason.BUSY,
+                TransactionError.BUSY,
                 "the transaction's coordinator has " + requestsMax + " requests in flight: try again later");
     }
 
@@ -115,7 +116,7 @@ final class TransactionKind implements CoordinatorKind<TransactionRequest, Trans
     @Override
     public TransactionReply cannotCommit() {
         return refused(
-                RefusalReason.COORDINATOR_LOADING,
+                TransactionError.COORDINATOR_LOADING,
                 "nothing can be decided: too few replicas of the transaction's partition of "
                         + TransactionsTopic.TOPIC.name() + " are in sync, or one of them is slow; try again");
     }

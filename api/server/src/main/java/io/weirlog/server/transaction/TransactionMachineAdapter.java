@@ -1,19 +1,19 @@
 package io.weirlog.server.transaction;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.transaction.KnownPartitions;
+import io.weirlog.coordinator.transaction.TransactionError;
+import io.weirlog.coordinator.transaction.TransactionEvent;
+import io.weirlog.coordinator.transaction.TransactionMachine;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.coordinator.transaction.TransactionResult;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
-import io.weirlog.server.coordinator.Decision;
-import io.weirlog.server.coordinator.KeyedRecord;
-import io.weirlog.server.transaction.core.Decided;
-import io.weirlog.server.transaction.core.KnownPartitions;
-import io.weirlog.server.transaction.core.RefusalReason;
-import io.weirlog.server.transaction.core.TransactionEvent;
-import io.weirlog.server.transaction.core.TransactionMachine;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -74,11 +74,11 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
     }
 
     /// Kafka's answers have no message, so only the log can name the user for its clients.
-    private void logFullShare(Decided decided, long nowMillis) {
+    private void logFullShare(TransactionResult decided, long nowMillis) {
         for (var answer : decided.replies()) {
             if (nowMillis >= quietUntilMillis
                     && answer.reply() instanceof TransactionReply.Refused refused
-                    && refused.reason() == RefusalReason.SHARE_FULL) {
+                    && refused.reason() == TransactionError.SHARE_FULL) {
                 LOG.warn("a request about a transaction is refused: {}", refused.message());
                 quietUntilMillis = nowMillis + LOG_INTERVAL_MILLIS;
             }
@@ -111,7 +111,7 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
         };
     }
 
-    private static Decision<TransactionReply> decision(Decided decided) {
+    private static Decision<TransactionReply> decision(TransactionResult decided) {
         return new Decision<>(
                 decided.parts().stream()
                         .map(part -> part.stream()

@@ -2,10 +2,10 @@ package io.weirlog.server.transaction;
 
 import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.server.request.ServerProblems;
-import io.weirlog.server.transaction.core.TransactionReply;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
@@ -80,7 +80,7 @@ public final class TransactionProblems {
                         refused.currentEpoch().map(String::valueOf).orElse("")));
     }
 
-    static Problem notOpenIn(String topic, int partition, long producerId) {
+    public static Problem notOpenIn(String topic, int partition, long producerId) {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
@@ -88,7 +88,7 @@ public final class TransactionProblems {
                         + topic + "': see 'weirlog explain partition'");
     }
 
-    static Problem endedMeanwhile(String topic, int partition, long producerId) {
+    public static Problem endedMeanwhile(String topic, int partition, long producerId) {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
@@ -97,7 +97,7 @@ public final class TransactionProblems {
     }
 
     /// @param id empty if the caller may not know it
-    static Problem inProgress(long producerId, Optional<String> id, boolean isDecided) {
+    public static Problem inProgress(long producerId, Optional<String> id, boolean isDecided) {
         var name = id.map(ServerProblems::shortened);
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,
@@ -113,7 +113,7 @@ public final class TransactionProblems {
                 name.map(one -> Map.of("transactional_id", one)).orElseGet(Map::of));
     }
 
-    static Problem unasked(String why) {
+    public static Problem unasked(String why) {
         return ServerProblems.retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_TRANSACTION_UNCONFIRMED,
@@ -121,7 +121,7 @@ public final class TransactionProblems {
                         + "): see 'weirlog explain topic __transactions'"));
     }
 
-    static Problem markerUnconfirmed(String topic, int partition) {
+    public static Problem markerUnconfirmed(String topic, int partition) {
         return ServerProblems.retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
@@ -129,7 +129,7 @@ public final class TransactionProblems {
                         .formatted(partition, topic)));
     }
 
-    static Problem tooFewInSync(String topic, int partition, int inSync, int needed) {
+    public static Problem tooFewInSync(String topic, int partition, int inSync, int needed) {
         return ServerProblems.retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
@@ -143,12 +143,12 @@ public final class TransactionProblems {
     }
 
     /// Whether the problem says that the coordinator has ended this attempt at a Write.
-    static boolean endsAttempt(Problem problem) {
+    public static boolean endsAttempt(Problem problem) {
         return ATTEMPT_ENDED.contains(problem.getReason());
     }
 
     /// Another attempt may have committed, so this must not say that nothing was written.
-    static Problem attemptAborted() {
+    public static Problem attemptAborted() {
         return ServerProblems.retryable(Problems.problem(
                 Status.Code.ABORTED,
                 ErrorReason.ERROR_REASON_TRANSACTION_ABORTED,
@@ -156,7 +156,7 @@ public final class TransactionProblems {
                         + " long: send it again under the same request_id"));
     }
 
-    static Problem commitUnknown(Problem cause) {
+    public static Problem commitUnknown(Problem cause) {
         return ServerProblems.retryable(Problems.problem(
                 Status.Code.DEADLINE_EXCEEDED,
                 ErrorReason.ERROR_REASON_TIMED_OUT,
@@ -164,7 +164,7 @@ public final class TransactionProblems {
                         + "): send it again under the same request_id"));
     }
 
-    static Problem clientGone() {
+    public static Problem clientGone() {
         return Problems.problem(
                 Status.Code.CANCELLED,
                 ErrorReason.ERROR_REASON_UNSPECIFIED,
@@ -172,14 +172,14 @@ public final class TransactionProblems {
     }
 
     /// Older nodes of the cluster would not know what to do.
-    static Problem unsupported(String what, Feature feature, int featureLevel) {
+    public static Problem unsupported(String what, Feature feature, int featureLevel) {
         return ServerProblems.unsupported(
                 "%s need feature level %d, and the cluster works at %d: once all nodes run a version that supports it, raise the level with: weirlog cluster upgrade"
                         .formatted(what, feature.since(), featureLevel));
     }
 
     /// Names a partition in messages: by its topic's name, unless the topic is gone.
-    static String name(TopicPartition partition, MetadataImage image) {
+    public static String name(TopicPartition partition, MetadataImage image) {
         return image.topic(partition.topicId())
                 .map(topic -> "partition " + partition.partition() + " of topic '" + topic.name() + "'")
                 .orElseGet(() -> "partition " + partition.partition() + " of the topic with id " + partition.topicId());

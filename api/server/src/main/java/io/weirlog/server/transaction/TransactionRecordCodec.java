@@ -4,19 +4,20 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.transaction.CommittedWrite;
+import io.weirlog.coordinator.transaction.EndCause;
+import io.weirlog.coordinator.transaction.EndedTransaction;
+import io.weirlog.coordinator.transaction.Phase;
+import io.weirlog.coordinator.transaction.Producer;
+import io.weirlog.coordinator.transaction.TransactionRecord;
+import io.weirlog.coordinator.transaction.TransactionState;
+import io.weirlog.coordinator.transaction.TransactionalId;
+import io.weirlog.coordinator.transaction.WriteKey;
+import io.weirlog.coordinator.transaction.WrittenRecords;
 import io.weirlog.metadata.codec.MalformedRecordException;
-import io.weirlog.server.coordinator.KeyedRecord;
-import io.weirlog.server.transaction.core.CommittedWrite;
-import io.weirlog.server.transaction.core.EndCause;
-import io.weirlog.server.transaction.core.EndedTransaction;
-import io.weirlog.server.transaction.core.Phase;
-import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.TransactionRecord;
-import io.weirlog.server.transaction.core.TransactionState;
-import io.weirlog.server.transaction.core.TransactionalId;
-import io.weirlog.server.transaction.core.WriteKey;
-import io.weirlog.server.transaction.core.WrittenRecords;
+import io.weirlog.record.TransactionMarker.Outcome;
+import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.CommittedWriteRecord;
 import io.weirlog.storage.v1.EndedTransactionRecord;
 import io.weirlog.storage.v1.EndingTransactionRecord;
@@ -64,7 +65,7 @@ final class TransactionRecordCodec {
 
     private static ByteString key(UUID request) {
         return TransactionKeyRecord.newBuilder()
-                .setRequestId(Ids.bytes(request))
+                .setRequestId(Uuids.bytes(request))
                 .build()
                 .toByteString();
     }
@@ -101,7 +102,7 @@ final class TransactionRecordCodec {
     }
 
     private static UUID uuid(ByteString bytes) throws MalformedRecordException {
-        return Ids.uuid(bytes).orElseThrow(() -> new MalformedRecordException("an id of " + bytes.size() + " bytes"));
+        return Uuids.uuid(bytes).orElseThrow(() -> new MalformedRecordException("an id of " + bytes.size() + " bytes"));
     }
 
     private static TransactionalIdRecord value(TransactionState state) {
@@ -112,7 +113,7 @@ final class TransactionRecordCodec {
                 .setUsedTimeMillis(state.usedMillis())
                 .setMetadataIndex(state.metadataIndex())
                 .setUser(state.user());
-        state.request().ifPresent(request -> record.setRequestId(Ids.bytes(request)));
+        state.request().ifPresent(request -> record.setRequestId(Uuids.bytes(request)));
         state.last().ifPresent(last -> record.setLast(value(last)));
         switch (state.phase()) {
             case Phase.Idle _ -> record.setIdle(IdleTransactionRecord.getDefaultInstance());
@@ -120,8 +121,8 @@ final class TransactionRecordCodec {
                 var open = OpenTransactionRecord.newBuilder()
                         .setBeginTimeMillis(beganMillis)
                         .addAllTopics(topics(partitions));
-                write.ifPresent(
-                        key -> open.setWriteRequestId(Ids.bytes(key.request())).setWriteContentHash(key.contentHash()));
+                write.ifPresent(key ->
+                        open.setWriteRequestId(Uuids.bytes(key.request())).setWriteContentHash(key.contentHash()));
                 record.setOpen(open);
             }
             case Phase.Ending(var beganMillis, var partitions) ->
@@ -239,7 +240,7 @@ final class TransactionRecordCodec {
     }
 
     private static TopicPartition partition(ByteString topicId, int number) throws MalformedRecordException {
-        return Ids.partition(topicId, number)
+        return Uuids.partition(topicId, number)
                 .orElseThrow(() -> new MalformedRecordException("a transaction in a partition that cannot be"));
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// `__transactions`, the internal topic that keeps all transactional ids: compacted, each in one partition, whose
 /// leader is its coordinator. It is made when the first one is.
 public final class TransactionsTopic {
-    static final CoordinatorTopic TOPIC =
+    public static final CoordinatorTopic TOPIC =
             new CoordinatorTopic(InternalTopics.TRANSACTIONS, 16, InternalTopicRules.OF_TRANSACTIONS.configs());
 
     private TransactionsTopic() {}

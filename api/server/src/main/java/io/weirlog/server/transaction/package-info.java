@@ -1,5 +1,5 @@
 /// Transactions over several partitions and the offsets of groups: their coordinators, which keep a
-/// [io.weirlog.server.transaction.core.TransactionMachine] for each partition of `__transactions`, the markers that
+/// [io.weirlog.coordinator.transaction.TransactionMachine] for each partition of `__transactions`, the markers that
 /// they
 /// write, and the services for clients.
 @NullMarked

@@ -1,8 +1,13 @@
 package io.weirlog.server.coordinator;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.metadata.codec.MalformedRecordException;
-import io.weirlog.server.request.ServerProblems;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;

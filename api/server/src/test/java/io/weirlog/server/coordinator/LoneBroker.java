@@ -22,8 +22,8 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.server.Broker;
-import io.weirlog.server.request.TopicLookup;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.partition.TopicLookup;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class LoneBroker implements AutoCloseable {
     private final LocalFeed feed = new LocalFeed();
     private final ReplicaManager partitions;
     private final FaultyPartitions faults;
-    private final Broker broker;
+    private final BrokerMetadataPublisher broker;
     private final List<Coordinators<?, ?>> coordinators = new ArrayList<>();
     private MetadataState metadata = MetadataState.EMPTY;
 
@@ -71,7 +71,7 @@ public final class LoneBroker implements AutoCloseable {
                 ReplicaTransport.NONE,
                 IsrController.NONE);
         faults = new FaultyPartitions(CoordinatorPartitions.of(partitions));
-        broker = new Broker(SELF, partitions, Duration.ofDays(1));
+        broker = new BrokerMetadataPublisher(SELF, partitions, Duration.ofDays(1));
         broker.onSnapshot(feed.image());
         apply(List.of(new MetadataEvent.BrokerRegistered(new BrokerImage(
                 SELF,

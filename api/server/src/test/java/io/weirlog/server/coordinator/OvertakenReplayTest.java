@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.log.CompactionMemory;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.OwnerThread;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.record.RecordBatch;
 import java.util.List;
 import java.util.Optional;

@@ -45,7 +45,7 @@ class CoordinatedFaultsTest {
                 .build();
     }
 
-    private static Telling first(Explanation explanation) {
+    private static FindingText first(Explanation explanation) {
         return Words.of(explanation.findings().getFirst());
     }
 

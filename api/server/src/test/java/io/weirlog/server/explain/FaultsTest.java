@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.ReplicaDamage;
-import io.weirlog.server.internal.ReplicaReport;
-import io.weirlog.server.internal.Vitals;
-import io.weirlog.server.produce.RefusedAppends;
-import io.weirlog.server.request.SlowestAppends;
+import io.weirlog.server.metrics.SlowestAppends;
+import io.weirlog.server.partition.RefusedAppends;
+import io.weirlog.server.status.ReplicaReport;
+import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +35,7 @@ class FaultsTest {
 
     private final Scene scene = new Scene(Map.of("min.insync.replicas", "2"));
 
-    private static Telling first(Explanation explanation, FindingKind kind) {
+    private static FindingText first(Explanation explanation, FindingKind kind) {
         assertTrue(!explanation.findings().isEmpty(), explanation::toString);
         var finding = explanation.findings().getFirst();
         assertEquals(Optional.of(Since.exactly(LATER)), finding.since(), finding::toString);
@@ -287,7 +287,7 @@ class FaultsTest {
                         FindingKind.FINDING_KIND_COMPACTION_FAILS,
                         FindingKind.FINDING_KIND_SCRUB_OVERDUE,
                         FindingKind.FINDING_KIND_PEERS_REFUSED),
-                told.stream().map(Telling::kind).toList());
+                told.stream().map(FindingText::kind).toList());
         assertSays("9.0 GiB of 100.0 GiB left", told.getFirst().what());
         assertEquals(
                 "the largest topics there are orders with 40.0 GiB",

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.replication.partition.ReplicaDamage;
-import io.weirlog.server.internal.ReplicaReport;
-import io.weirlog.server.internal.ReplicaReport.End;
+import io.weirlog.server.status.ReplicaReport;
+import io.weirlog.server.status.ReplicaReport.End;
 import io.weirlog.v1.FindingKind;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +33,7 @@ class ReplicaTroubleTest {
                 ReplicaDamage.NONE);
     }
 
-    private List<Telling> found() {
+    private List<FindingText> found() {
         return Explanations.partition(scene.snapshot(), ORDERS).findings().stream()
                 .map(Words::of)
                 .toList();
@@ -84,7 +84,7 @@ class ReplicaTroubleTest {
         scene.silent(ONE).becomes(Optional.of(TWO), TWO, THREE).outOfService(ONE);
         assertEquals(
                 List.of("the broker is out of service"),
-                found().stream().map(Telling::cause).toList());
+                found().stream().map(FindingText::cause).toList());
         assertEquals(
                 List.of(FindingKind.FINDING_KIND_BROKER_OUT_OF_SERVICE),
                 Explanations.cluster(scene.snapshot(), List.of(ORDERS), 0, LATER).findings().stream()

@@ -6,19 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.group.CommittedOffset;
+import io.weirlog.coordinator.group.CurrentAssignment;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupMeta;
+import io.weirlog.coordinator.group.GroupRecord;
+import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.LastTransaction;
+import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.coordinator.group.MemberMetadata;
+import io.weirlog.coordinator.group.PendingOffset;
+import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.codec.MalformedRecordException;
-import io.weirlog.server.group.core.AssignorKind;
-import io.weirlog.server.group.core.CommittedOffset;
-import io.weirlog.server.group.core.CurrentAssignment;
-import io.weirlog.server.group.core.EndedTransaction;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupMeta;
-import io.weirlog.server.group.core.GroupRecord;
-import io.weirlog.server.group.core.InstanceId;
-import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.group.core.MemberTerms;
-import io.weirlog.server.group.core.PendingOffset;
-import io.weirlog.server.group.core.Subscription;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ class GroupRecordCodecTest {
             new GroupRecord.MemberChanged(
                     GROUP,
                     MEMBER,
-                    new MemberTerms(
+                    new MemberMetadata(
                             Optional.of(new InstanceId("host-1")),
                             "billing",
                             "rack-a",
@@ -68,7 +68,7 @@ class GroupRecordCodecTest {
             new GroupRecord.MemberChanged(
                     GROUP,
                     MEMBER,
-                    new MemberTerms(
+                    new MemberMetadata(
                             Optional.empty(), "", "", Subscription.of("orders"), 45_000, 60_000, AssignorKind.STICKY)),
             new GroupRecord.MemberRemoved(GROUP, MEMBER),
             new GroupRecord.TargetChanged(GROUP, MEMBER, new TreeSet<>(List.of(PARTITION, OTHER))),
@@ -111,7 +111,7 @@ class GroupRecordCodecTest {
                                     Optional.of(new UUID(5, 6)),
                                     OptionalLong.empty()))),
             new GroupRecord.PendingRemoved(GROUP, 9, PARTITION),
-            new GroupRecord.TransactionEnded(9, new EndedTransaction(4, 5_000)),
+            new GroupRecord.TransactionEnded(9, new LastTransaction(4, 5_000)),
             new GroupRecord.EndForgotten(9));
 
     @Test

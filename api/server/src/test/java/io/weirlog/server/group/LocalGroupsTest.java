@@ -5,22 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.group.CommittedOffset;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupError;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.coordinator.group.MemberMetadata;
+import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.coordinator.Counters;
 import io.weirlog.server.coordinator.LoneBroker;
-import io.weirlog.server.group.core.AssignorKind;
-import io.weirlog.server.group.core.CommittedOffset;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.MemberId;
-import io.weirlog.server.group.core.MemberTerms;
-import io.weirlog.server.group.core.RefusalReason;
-import io.weirlog.server.group.core.Subscription;
-import io.weirlog.server.produce.OpenTransactions;
+import io.weirlog.server.grpc.coordinator.CoordinatorCall;
+import io.weirlog.server.grpc.group.GroupRequests;
+import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.OffsetCommit;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ class LocalGroupsTest {
         await(() -> {
             answer.set(once(request));
             return !(answer.get() instanceof Answer.Given<GroupReply>(GroupReply.Refused(var reason, var _))
-                    && reason == RefusalReason.COORDINATOR_LOADING);
+                    && reason == GroupError.COORDINATOR_LOADING);
         });
         return answer.get();
     }
@@ -135,7 +136,7 @@ class LocalGroupsTest {
                 Optional.empty(),
                 Optional.of(new GroupRequest.Transaction(3, 1)));
         assertEquals(DONE, ask(pending));
-        var terms = new MemberTerms(
+        var terms = new MemberMetadata(
                 Optional.empty(), "test", "", Subscription.of("orders"), 10_000, 20_000, AssignorKind.STICKY);
         var member = assertInstanceOf(
                 GroupReply.Membership.class, given(new GroupRequest.Join(group, new MemberId("m"), terms)));

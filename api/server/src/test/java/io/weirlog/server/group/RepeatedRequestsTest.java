@@ -6,25 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.server.coordinator.CoordinatorCall;
-import io.weirlog.server.coordinator.CoordinatorCalls;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.coordinator.TopicCreation;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.grpc.coordinator.CoordinatorCall;
+import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
+import io.weirlog.server.grpc.group.GroupRpcs;
+import io.weirlog.server.grpc.group.OffsetResets;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
-import io.weirlog.server.request.TopicLookup;
 import io.weirlog.server.tls.NodeTls;
-import io.weirlog.server.transaction.Ids;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.ErrorReason;
@@ -208,7 +210,7 @@ class RepeatedRequestsTest {
         var resets = new OffsetResets(broker.topics(), calls, RepeatedRequestsTest::ends, InstantSource.system());
         var shift = SetOffsetsRequest.newBuilder()
                 .setGroupId(GROUP)
-                .setRequestId(Ids.bytes(new UUID(1, 2)))
+                .setRequestId(Uuids.bytes(new UUID(1, 2)))
                 .addOffsets(OffsetReset.newBuilder().setTopic(TOPIC).setShiftBy(-100))
                 .build();
         broker.faults().losesNextAnswer.set(true);

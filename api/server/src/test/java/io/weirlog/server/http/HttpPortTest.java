@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.metrics.NodeMeters;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -19,6 +19,7 @@ import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.node.directory.CleanShutdownFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -53,7 +54,7 @@ class BrokerRegistrationTest {
     @BeforeEach
     void stopCleanly() throws Exception {
         cleanStop = directory.resolve("clean-stop");
-        CleanStop.write(cleanStop, FORMER);
+        CleanShutdownFile.write(cleanStop, FORMER);
     }
 
     private BrokerRegistration registration(MetadataClient client) {

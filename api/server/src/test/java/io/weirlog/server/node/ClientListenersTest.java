@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.listener.ClientListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.server.internal.NodeIdentity;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.wire.BufferSource;
 import java.io.IOException;

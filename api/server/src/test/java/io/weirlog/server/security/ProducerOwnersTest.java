@@ -13,10 +13,10 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.config.AuthMode;
-import io.weirlog.server.produce.BatchAppend;
-import io.weirlog.server.produce.BatchAppends;
-import io.weirlog.server.produce.BatchOutcome;
-import io.weirlog.server.produce.OpenTransactions;
+import io.weirlog.server.partition.BatchAppend;
+import io.weirlog.server.partition.BatchAppends;
+import io.weirlog.server.partition.BatchOutcome;
+import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.wire.ReceivedPayload;
@@ -52,8 +52,8 @@ class ProducerOwnersTest {
     /// Kafka's port appends this way.
     @Test
     void anEncodedBatchOfAnotherOwnerIsRefused(@TempDir Path folder) throws Exception {
-        var refusals = new Refusals(new SimpleMeterRegistry(), new Trail(Clock.systemUTC()));
-        var guard = new RuleGuard(AuthMode.ON, new FixedRights(Set.of()), () -> AccessImage.EMPTY, refusals);
+        var refusals = new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()));
+        var guard = new AclAuthorizer(AuthMode.ON, new FixedRights(Set.of()), () -> AccessImage.EMPTY, refusals);
         var memory = new RequestMemory(10_000, 5_000);
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF))) {
             var appends = led.appends(memory, 1L << 40, OpenTransactions.NONE, guard);

@@ -13,8 +13,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /// The client's part of RFC 5802, as the text has it.
-record ScramClient(ScramMechanism mechanism, String user, String password, String nonce) {
-    byte[] first() {
+public record ScramClient(ScramMechanism mechanism, String user, String password, String nonce) {
+    public byte[] first() {
         return bytes("n,," + bare());
     }
 
@@ -22,7 +22,7 @@ record ScramClient(ScramMechanism mechanism, String user, String password, Strin
         return "n=" + user.replace("=", "=3D").replace(",", "=2C") + ",r=" + nonce;
     }
 
-    byte[] last(byte[] serverFirst) throws GeneralSecurityException {
+    public byte[] last(byte[] serverFirst) throws GeneralSecurityException {
         var server = new String(serverFirst, StandardCharsets.UTF_8);
         var withoutProof = "c=biws,r=" + attributes(serverFirst).get("r");
         var keys = new ScramKeys(mechanism);
@@ -68,7 +68,8 @@ record ScramClient(ScramMechanism mechanism, String user, String password, Strin
     }
 
     /// What a broker keeps of that password.
-    static ScramCredential credential(ScramMechanism mechanism, String password) throws GeneralSecurityException {
+    public static ScramCredential credential(ScramMechanism mechanism, String password)
+            throws GeneralSecurityException {
         var keys = new ScramKeys(mechanism);
         var salt = bytes("0123456789abcdef");
         var salted = salted(mechanism, password, salt, 4_096);

@@ -6,18 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
-import io.weirlog.log.TransactionMarker.Outcome;
+import io.weirlog.coordinator.transaction.Producer;
+import io.weirlog.coordinator.transaction.TransactionError;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.coordinator.transaction.TransactionalId;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.LoneBroker;
-import io.weirlog.server.transaction.core.Producer;
-import io.weirlog.server.transaction.core.RefusalReason;
-import io.weirlog.server.transaction.core.SomeConfigs;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
-import io.weirlog.server.transaction.core.TransactionalId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
@@ -84,7 +83,7 @@ class CoordinationTest {
                     instanceof Answer.Given<TransactionReply>(var reply)) {
                 answer.set(reply);
                 return !(reply instanceof TransactionReply.Refused refused
-                        && refused.reason() == RefusalReason.COORDINATOR_LOADING);
+                        && refused.reason() == TransactionError.COORDINATOR_LOADING);
             }
             return false;
         });
@@ -199,7 +198,7 @@ class CoordinationTest {
         var partitions = new TreeSet<>(Set.of(new TopicPartition(own.id(), 0)));
         var refused = ask(new TransactionRequest.Confirm(ID, init(), partitions, true, 0));
         assertEquals(
-                RefusalReason.UNKNOWN_PARTITION,
+                TransactionError.UNKNOWN_PARTITION,
                 assertInstanceOf(TransactionReply.Refused.class, refused).reason());
     }
 
@@ -212,7 +211,7 @@ class CoordinationTest {
                 .ask(ID.value(), new TransactionRequest.End(ID, producer, Outcome.COMMIT, true, 0))
                 .join();
         assertEquals(
-                RefusalReason.COORDINATOR_LOADING,
+                TransactionError.COORDINATOR_LOADING,
                 assertInstanceOf(TransactionReply.Refused.class, ((Answer.Given<TransactionReply>) refused).reply())
                         .reason());
         assertEquals(TransactionReply.State.OPEN, state());

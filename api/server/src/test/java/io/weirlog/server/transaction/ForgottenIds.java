@@ -2,14 +2,14 @@ package io.weirlog.server.transaction;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.weirlog.coordinator.transaction.TransactionRecord;
+import io.weirlog.coordinator.transaction.TransactionalId;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.node.ServedBroker;
-import io.weirlog.server.transaction.core.TransactionRecord;
-import io.weirlog.server.transaction.core.TransactionalId;
+import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.wire.Payload;
 import java.util.List;
 import java.util.Optional;

@@ -10,15 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Leaders of partitions for tests: each takes a marker as the test wants.
-final class SomeLeaders implements MarkerLeaders {
+public final class SomeLeaders implements MarkerLeaders {
     static final BrokerId LEADER = new BrokerId(7);
 
     /// What each has written, in order.
-    final List<PartitionMarker> written = new CopyOnWriteArrayList<>();
+    public final List<PartitionMarker> written = new CopyOnWriteArrayList<>();
     /// As `written`, by the messages that brought them.
     final List<List<PartitionMarker>> messages = new CopyOnWriteArrayList<>();
     /// How many attempts at a partition are to fail yet.
-    final Map<TopicPartition, Integer> failing = new ConcurrentHashMap<>();
+    public final Map<TopicPartition, Integer> failing = new ConcurrentHashMap<>();
     /// Partitions that have another place than a leader.
     final Map<TopicPartition, Place> places = new ConcurrentHashMap<>();
 

@@ -2,20 +2,20 @@ package io.weirlog.server.group;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupError;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
-import io.weirlog.server.group.core.GroupConfig;
-import io.weirlog.server.group.core.GroupId;
-import io.weirlog.server.group.core.GroupReply;
-import io.weirlog.server.group.core.GroupRequest;
-import io.weirlog.server.group.core.RefusalReason;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -117,9 +117,9 @@ public final class CoordinatorPort {
                 yield new Committed.At(found == null ? OptionalLong.empty() : OptionalLong.of(found.nextOffset()));
             }
             case Answer.Given<GroupReply>(GroupReply.Refused(var reason, var _))
-            when reason == RefusalReason.UNKNOWN_GROUP -> new Committed.At(OptionalLong.empty());
+            when reason == GroupError.UNKNOWN_GROUP -> new Committed.At(OptionalLong.empty());
             case Answer.Given<GroupReply>(GroupReply.Refused(var reason, var _)) ->
-                new Committed.Unknown(reason == RefusalReason.COORDINATOR_LOADING);
+                new Committed.Unknown(reason == GroupError.COORDINATOR_LOADING);
             case Answer.Given<GroupReply> _, Answer.NotCoordinator<GroupReply> _ -> new Committed.Unknown(false);
         };
     }

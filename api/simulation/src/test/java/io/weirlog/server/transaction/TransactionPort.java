@@ -2,17 +2,18 @@ package io.weirlog.server.transaction;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.TransactionMarker;
+import io.weirlog.coordinator.transaction.TransactionConfig;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
-import io.weirlog.server.produce.OpenTransactions.Confirmation;
-import io.weirlog.server.transaction.core.TransactionConfig;
-import io.weirlog.server.transaction.core.TransactionReply;
-import io.weirlog.server.transaction.core.TransactionRequest;
+import io.weirlog.server.grpc.transaction.PartitionConfirmations;
+import io.weirlog.server.partition.OpenTransactions.Confirmation;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,7 @@ public final class TransactionPort {
         return switch (answer) {
             case Answer.Given<TransactionReply>(TransactionReply.Open(var number)) -> new Confirmation.Open(number);
             case Answer.Given<TransactionReply>(TransactionReply.Refused refused) ->
-                Confirmations.refused(TransactionProblems.problem(refused, transactionalId));
+                PartitionConfirmations.refused(TransactionProblems.problem(refused, transactionalId));
             case Answer.Given<TransactionReply>(var other) ->
                 throw new IllegalStateException("an answer to another request: " + other);
             case Answer.NotCoordinator<TransactionReply>() ->

@@ -1,0 +1,57 @@
+package io.weirlog.coordinator;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// When things are due that have one time each: for machines. Not thread-safe.
+public final class Timetable<K extends Comparable<K>> {
+    private final NavigableMap<K, Due<K>> byKey = new TreeMap<>();
+    private final NavigableSet<Due<K>> queue =
+            new TreeSet<>(Comparator.<Due<K>>comparingLong(Due::atMillis).thenComparing(Due::key));
+
+    private record Due<K>(long atMillis, K key) {}
+
+    public void set(K key, long atMillis) {
+        remove(key);
+        var due = new Due<>(atMillis, key);
+        byKey.put(key, due);
+        queue.add(due);
+    }
+
+    public void remove(K key) {
+        var former = byKey.remove(key);
+        if (former != null) {
+            queue.remove(former);
+        }
+    }
+
+    /// When the key is due; empty if it has no time.
+    public OptionalLong atMillis(K key) {
+        var due = byKey.get(key);
+        return due == null ? OptionalLong.empty() : OptionalLong.of(due.atMillis());
+    }
+
+    public OptionalLong nextMillis() {
+        return queue.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(queue.first().atMillis());
+    }
+
+    /// What is due by now, the longest first.
+    public List<K> due(long nowMillis) {
+        var due = new ArrayList<K>();
+        for (var one : queue) {
+            if (one.atMillis() > nowMillis) {
+                break;
+            }
+            due.add(one.key());
+        }
+        return due;
+    }
+}

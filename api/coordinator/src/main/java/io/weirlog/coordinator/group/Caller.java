@@ -1,0 +1,17 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.MemoryShares;
+
+/// Who sends a request, and by which rules it is judged.
+///
+/// @param user is charged for the memory that the request takes
+/// @param isKafka whether Kafka's rules for group ids apply, which accept more than those of gRPC
+/// @param mayCommitNegative whether negative offsets are stored, as Kafka does
+public record Caller(String user, boolean isKafka, boolean mayCommitNegative) {
+    /// The broker itself: the caller of events, and of requests that name none.
+    static final Caller BROKER = grpc(MemoryShares.UNKNOWN_USER);
+
+    public static Caller grpc(String user) {
+        return new Caller(user, false, false);
+    }
+}

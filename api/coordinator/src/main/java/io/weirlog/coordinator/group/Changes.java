@@ -1,0 +1,84 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.RequestNumber;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/// What one step does: each record is applied as it is put out, by the same code as in a replay.
+final class Changes {
+    private final GroupStore store;
+    private final Moment now;
+    private final Caller caller;
+    private final List<List<GroupRecord>> parts = new ArrayList<>();
+    private List<GroupRecord> part = new ArrayList<>();
+    private int records;
+    private final List<GroupResult.Answer> answers = new ArrayList<>();
+    private final NavigableSet<MemberKey> touched = new TreeSet<>();
+
+    Changes(GroupStore store, Moment now, Caller caller) {
+        this.caller = caller;
+        this.store = store;
+        this.now = now;
+    }
+
+    Moment now() {
+        return now;
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    void put(GroupRecord record) {
+        store.apply(record);
+        part.add(record);
+        records++;
+        switch (record) {
+            case GroupRecord.CurrentChanged(var group, var member, var _) -> touched.add(new MemberKey(group, member));
+            case GroupRecord.CurrentRemoved(var group, var member) -> touched.add(new MemberKey(group, member));
+            case GroupRecord.GroupChanged _,
+                    GroupRecord.GroupRemoved _,
+                    GroupRecord.MemberChanged _,
+                    GroupRecord.MemberRemoved _,
+                    GroupRecord.TargetChanged _,
+                    GroupRecord.TargetRemoved _,
+                    GroupRecord.OffsetCommitted _,
+                    GroupRecord.OffsetRemoved _,
+                    GroupRecord.OffsetPending _,
+                    GroupRecord.PendingRemoved _,
+                    GroupRecord.TransactionEnded _,
+                    GroupRecord.EndForgotten _ -> {}
+        }
+    }
+
+    /// What comes next is whole without what came before, and the other way round: they may go into different
+    /// batches.
+    void endPart() {
+        if (!part.isEmpty()) {
+            parts.add(part);
+            part = new ArrayList<>();
+        }
+    }
+
+    void answer(RequestNumber ticket, GroupReply reply) {
+        answers.add(new GroupResult.Answer(ticket, reply));
+    }
+
+    /// Whether a step that nobody waits for should stop here and go on later.
+    boolean isLarge() {
+        return records >= GroupConfig.RECORDS_PER_TICK;
+    }
+
+    /// Members whose assignment has changed, or that are gone.
+    NavigableSet<MemberKey> touched() {
+        return touched;
+    }
+
+    GroupResult outcome() {
+        endPart();
+        return new GroupResult(parts, answers);
+    }
+}

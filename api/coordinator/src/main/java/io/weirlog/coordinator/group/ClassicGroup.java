@@ -1,0 +1,402 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.group.ClassicReply.State;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+
+/// A group in which one member, the leader, assigns: Kafka's classic protocol. Members join. Once all have, a
+/// generation begins, and the leader is told who they are. Each then asks for its assignment, and gets it when the
+/// leader has sent all of them. What they assign is theirs: the coordinator sees bytes.
+///
+/// | From | Event | To |
+/// |---|---|---|
+/// | `EMPTY` | the first member joins | `PREPARING_REBALANCE` |
+/// | `EMPTY` | nobody is expected any more | `DEAD` |
+/// | `PREPARING_REBALANCE` | all have joined, or their time is over | `COMPLETING_REBALANCE` |
+/// | `PREPARING_REBALANCE` | nobody is left | `EMPTY` |
+/// | `COMPLETING_REBALANCE` | the leader sends the assignments | `STABLE` |
+/// | `COMPLETING_REBALANCE`, `STABLE` | see below | `PREPARING_REBALANCE` |
+///
+/// Members join again when one comes, goes or says something new, when the leader joins again, and when one has not
+/// asked for its assignment in time.
+///
+/// Members are in no log, so they need no feature level. The generation is: as the epoch of [GroupMeta], so that no
+/// later coordinator uses it again (G3), and one that finds a group in a generation knows that it had members. They
+/// come again under their ids, and go on as they are until all have come ([JoinPhase]). Until the next generation
+/// begins, whoever names the last one counts as a member, so that nobody loses what it has read and not committed yet.
+final class ClassicGroup {
+    private final GroupId id;
+    private final String creator;
+    private final GroupStore store;
+    private final GroupConfig config;
+    private final Rules rules;
+    private final ClassicMembers members;
+    private final JoinPhase joinPhase;
+    /// Who was told of the present generation and has not asked for its assignment.
+    private final NavigableSet<MemberId> toSync = new TreeSet<>();
+
+    private State state = State.EMPTY;
+    private int generation;
+    private String protocol = "";
+    private Optional<MemberId> leader = Optional.empty();
+    private String rebalanceReason = "";
+    private long generationSinceMillis;
+
+    /// @param creator the user who is charged until the group has a record
+    ClassicGroup(GroupId id, String creator, GroupStore store, GroupConfig config, Rules rules) {
+        this.id = id;
+        this.creator = creator;
+        this.store = store;
+        this.config = config;
+        this.rules = rules;
+        members = new ClassicMembers(id, config.membersMax());
+        joinPhase = new JoinPhase(config, members);
+    }
+
+    /// To be called first where the log says that the group had members.
+    void awaitReturn(Moment now) {
+        generation = meta().epoch();
+        state = State.PREPARING_REBALANCE;
+        joinPhase.beginReturn(meta().classicMembers(), storedSessionMillis(), now);
+        rebalanceReason = "its coordinator has changed";
+    }
+
+    private GroupMeta meta() {
+        return store.group(id).map(Group::meta).orElseGet(() -> GroupMeta.of(creator));
+    }
+
+    /// The longest session timeout in the stored generation. Records of older versions have none.
+    private int storedSessionMillis() {
+        var stored = meta().sessionMillisMax();
+        return stored == 0 ? GroupConfig.SESSION_MILLIS_DEFAULT : stored;
+    }
+
+    /// A member or its successor has named a session timeout. The next coordinator needs the longest (G4).
+    /// Within a generation the stored timeout only rises, so repeated joins write nothing.
+    void storeSession(ClassicMetadata terms, Changes changes) {
+        if (meta().hasMembers() && terms.sessionMillis() > storedSessionMillis()) {
+            changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(terms.sessionMillis())));
+            changes.endPart();
+        }
+    }
+
+    GroupId id() {
+        return id;
+    }
+
+    String creator() {
+        return creator;
+    }
+
+    State state() {
+        return state;
+    }
+
+    ClassicMembers members() {
+        return members;
+    }
+
+    int generation() {
+        return generation;
+    }
+
+    String protocol() {
+        return protocol;
+    }
+
+    /// Why the last rebalance began.
+    String rebalanceReason() {
+        return rebalanceReason;
+    }
+
+    /// Who has still to join again, while that is waited for.
+    ///
+    /// @param namedMax so many are named
+    GroupDelay.Joining joining(int namedMax, Moment now) {
+        return new GroupDelay.Joining(
+                rebalanceReason,
+                members.those(ClassicMember::isJoining).size(),
+                members.size(),
+                members.those(member -> !member.isJoining()).stream()
+                        .map(ClassicMember::id)
+                        .limit(namedMax)
+                        .toList(),
+                joinPhase.lastsMillis(now),
+                Math.max(0, joinPhase.endMillis() - now.monotonicMillis()));
+    }
+
+    boolean isLeader(MemberId member) {
+        return leader.equals(Optional.of(member));
+    }
+
+    /// Whether members that the last coordinator had may still come again.
+    boolean isReturning() {
+        return joinPhase.isReturning();
+    }
+
+    /// Whether a member that asks has to join again.
+    boolean callsMembers(Moment now) {
+        return state == State.PREPARING_REBALANCE && !joinPhase.awaitsReturn(now);
+    }
+
+    /// Whether the group belongs to classic members, or may as far as its coordinator knows.
+    boolean isLiving() {
+        return isReturning() || !members.isEmpty();
+    }
+
+    void add(ClassicMember member, Moment now) {
+        members.add(member);
+        joinPhase.newcomer(now);
+    }
+
+    /// One that the last coordinator had has come, or will not come any more.
+    void returned(MemberId member, Moment now) {
+        joinPhase.returned(member, now);
+    }
+
+    /// Another process takes the place of a static member.
+    void replace(ClassicMember former, ClassicMember next, Changes changes) {
+        former.answer(ClassicRefusals.fenced(id), changes);
+        members.remove(former);
+        toSync.remove(former.id());
+        members.add(next);
+        if (isLeader(former.id())) {
+            leader = Optional.of(next.id());
+        }
+        if (meta().hasMembers()) {
+            changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id())));
+            changes.endPart();
+        }
+        storeSession(next.terms(), changes);
+    }
+
+    /// Refuses a static member whose place another process has taken, under this coordinator or an earlier one. It
+    /// knows the present generation, so it would count as a returning member and fence its successor (G3).
+    Optional<GroupReply.Refused> replaced(MemberId member, Optional<InstanceId> instance) {
+        if (!isReturning() || !meta().replacedMembers().contains(member)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                instance.isPresent() ? ClassicRefusals.fenced(id) : ClassicRefusals.unknownMember(id, member.value()));
+    }
+
+    /// Removes members, for which the others then rebalance.
+    void remove(Collection<ClassicMember> gone, String reason, Changes changes) {
+        if (gone.isEmpty()) {
+            return;
+        }
+        for (var member : gone) {
+            member.answer(ClassicRefusals.unknownMember(id, member.id().value()), changes);
+            members.remove(member);
+            toSync.remove(member.id());
+        }
+        rebalance(reason, changes);
+    }
+
+    /// Why this is no member in the present generation; empty if it is, and has been heard of.
+    Optional<GroupReply.Refused> stranger(ClassicRequest.Ref ref, Moment now) {
+        var replaced = replaced(ref.member(), ref.instance());
+        if (replaced.isPresent()) {
+            return replaced;
+        }
+        var isOfGeneration = rules.isOfGeneration(ref.generation(), generation);
+        if (isReturning()
+                && isOfGeneration
+                && members.get(ref.member()).isEmpty()
+                && ref.instance().flatMap(members::named).isEmpty()
+                && !members.isFull()) {
+            members.add(ClassicMember.returning(
+                    ref.member(),
+                    ref.instance(),
+                    storedSessionMillis(),
+                    config.rebalanceMillisMax(),
+                    now.monotonicMillis()));
+            returned(ref.member(), now);
+        }
+        var refused = members.stranger(ref.member(), ref.instance())
+                .or(() -> isOfGeneration
+                        ? Optional.empty()
+                        : Optional.of(ClassicRefusals.oldGeneration(id, generation, ref.generation())));
+        if (refused.isEmpty()) {
+            members.get(ref.member()).ifPresent(member -> member.heard(now));
+        }
+        return refused;
+    }
+
+    /// Has all members join again, unless they do already.
+    void rebalance(String reason, Changes changes) {
+        if (state == State.PREPARING_REBALANCE) {
+            return;
+        }
+        // Those who wait for an assignment will get none.
+        members.all().forEach(member -> member.answer(ClassicRefusals.rebalancing(id), changes));
+        toSync.clear();
+        joinPhase.begin(state == State.EMPTY, changes.now());
+        state = State.PREPARING_REBALANCE;
+        rebalanceReason = reason;
+    }
+
+    /// A member asks for its assignment, which waits for the leader's. Empty if the answer does, too.
+    Optional<GroupReply> sync(RequestNumber ticket, ClassicRequest.Sync sync, Changes changes) {
+        if (state == State.PREPARING_REBALANCE) {
+            return Optional.of(ClassicRefusals.rebalancing(id));
+        }
+        if (!sync.protocolType().orElse(members.protocolType()).equals(members.protocolType())
+                || !sync.protocol().orElse(protocol).equals(protocol)) {
+            return Optional.of(ClassicRefusals.noCommonProtocol(id));
+        }
+        var member = members.existing(sync.member().member());
+        toSync.remove(member.id());
+        if (state == State.STABLE) {
+            return Optional.of(synced(member));
+        }
+        member.awaitAssignment(ticket, changes);
+        if (isLeader(member.id())) {
+            assign(sync.assignments(), changes);
+        }
+        return Optional.empty();
+    }
+
+    /// The bytes that the request adds to the group: only the leader's assignments for a new generation are kept.
+    long assignedBytes(ClassicRequest.Sync sync) {
+        return state == State.COMPLETING_REBALANCE && isLeader(sync.member().member())
+                ? sync.assignments().values().stream()
+                        .mapToLong(OpaqueBytes::size)
+                        .sum()
+                : 0;
+    }
+
+    /// A member that the leader left out has nothing.
+    private void assign(Map<MemberId, OpaqueBytes> assignments, Changes changes) {
+        state = State.STABLE;
+        for (var member : members.all()) {
+            member.assign(assignments.getOrDefault(member.id(), OpaqueBytes.EMPTY));
+            member.answer(synced(member), changes);
+        }
+    }
+
+    Optional<GroupReply.Refused> leave(ClassicRequest.Leaver leaver, Changes changes) {
+        // One that was expected, by this coordinator or since the last one had it, need not come.
+        if (leaver.member().filter(members::expectNoMore).isPresent()) {
+            return Optional.empty();
+        }
+        var replaced = leaver.member().flatMap(one -> replaced(one, leaver.instance()));
+        if (replaced.isPresent()) {
+            return replaced;
+        }
+        var former =
+                leaver.member().filter(one -> isReturning() && members.get(one).isEmpty());
+        if (former.isPresent()) {
+            returned(former.get(), changes.now());
+            return Optional.empty();
+        }
+        var member = leaver.member()
+                .or(() -> leaver.instance().flatMap(members::named).map(ClassicMember::id));
+        var name = leaver.instance().map(InstanceId::value).orElse("");
+        var refused = member.isPresent()
+                ? members.stranger(member.get(), leaver.instance())
+                : Optional.of(ClassicRefusals.unknownMember(id, name));
+        if (refused.isEmpty()) {
+            var reason = "member %s leaves".formatted(member.get());
+            remove(List.of(members.existing(member.get())), ClassicRefusals.because(reason, leaver.reason()), changes);
+        }
+        return refused;
+    }
+
+    /// Time has passed.
+    void tick(Changes changes) {
+        var now = changes.now();
+        members.forgetOverdue(now);
+        remove(members.those(member -> member.isGone(now)), "members have been silent for too long", changes);
+        if (now.monotonicMillis() >= syncEndMillis()) {
+            var late = members.those(member -> toSync.contains(member.id()));
+            remove(late, "members have not asked for their assignment", changes);
+        }
+    }
+
+    /// To be called after everything that happens: goes on as far as that allows.
+    void settle(Changes changes) {
+        if (state == State.PREPARING_REBALANCE && joinPhase.isOver(changes.now())) {
+            endJoining(changes);
+        }
+        if (state == State.EMPTY && members.expectsNobody()) {
+            state = State.DEAD;
+        }
+    }
+
+    /// When whoever has not asked for its assignment is removed.
+    private long syncEndMillis() {
+        return toSync.isEmpty() ? Long.MAX_VALUE : generationSinceMillis + joinPhase.rebalanceMillis();
+    }
+
+    /// Goes on with those who have joined, and with static members, which may be away for a while.
+    private void endJoining(Changes changes) {
+        var now = changes.now();
+        members.those(member -> !member.isJoining()
+                        && !(member.isKnown() && member.terms().instance().isPresent()))
+                .forEach(members::remove);
+        var joined = members.those(ClassicMember::isJoining);
+        if (joined.isEmpty() && !members.isEmpty()) {
+            joinPhase.prolong(now);
+            return;
+        }
+        joinPhase.end();
+        generationSinceMillis = now.monotonicMillis();
+        putGeneration(members.isEmpty() ? OptionalLong.of(now.wallMillis()) : OptionalLong.empty(), changes);
+        if (members.isEmpty()) {
+            state = State.EMPTY;
+            protocol = "";
+            leader = Optional.empty();
+            return;
+        }
+        state = State.COMPLETING_REBALANCE;
+        protocol = members.chooseProtocol();
+        if (joined.stream().noneMatch(member -> isLeader(member.id()))) {
+            leader = Optional.of(joined.getFirst().id());
+        }
+        members.all().forEach(member -> member.assign(OpaqueBytes.EMPTY));
+        for (var member : joined) {
+            toSync.add(member.id());
+            member.beginGeneration(joined(member, false), changes);
+        }
+    }
+
+    private void putGeneration(OptionalLong emptySince, Changes changes) {
+        var meta = meta();
+        if (emptySince.isPresent() && !meta.hasMembers()) {
+            return; // All went before there was a generation.
+        }
+        generation = rules.nextGroupEpoch(meta.epoch(), generation);
+        var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax());
+        changes.put(new GroupRecord.GroupChanged(id, next));
+        changes.endPart();
+    }
+
+    GroupReply joined(ClassicMember member, boolean isAssigned) {
+        return joined(member, leader.orElse(member.id()), isAssigned);
+    }
+
+    /// @param named as the leader, which alone is told who the members are
+    GroupReply joined(ClassicMember member, MemberId named, boolean isAssigned) {
+        var all = named.equals(member.id()) ? members.introduced(protocol) : List.<ClassicReply.JoinedMember>of();
+        return new GroupReply.Classic(new ClassicReply.Joined(
+                member.id(), generation, members.protocolType(), protocol, named, all, isAssigned));
+    }
+
+    GroupReply synced(ClassicMember member) {
+        return new GroupReply.Classic(new ClassicReply.Synced(members.protocolType(), protocol, member.assignment()));
+    }
+
+    /// When something has to be done if nothing happens.
+    long dueAtMillis() {
+        var due = Math.min(members.dueAtMillis(), syncEndMillis());
+        return state == State.PREPARING_REBALANCE ? Math.min(due, joinPhase.endMillis()) : due;
+    }
+}

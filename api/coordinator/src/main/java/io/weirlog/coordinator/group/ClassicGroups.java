@@ -1,0 +1,219 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.Timetable;
+import io.weirlog.coordinator.group.ClassicReply.State;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The classic groups of one partition of `__offsets`: those that have members now, or may have.
+final class ClassicGroups {
+    private final GroupConfig config;
+    private final GroupStore store;
+    private final GroupMemory memory;
+    private final Rules rules;
+    private final NavigableMap<GroupId, ClassicGroup> groups = new TreeMap<>();
+    private final Timetable<GroupId> deadlines = new Timetable<>();
+
+    ClassicGroups(GroupConfig config, GroupStore store, GroupMemory memory, Rules rules) {
+        this.config = config;
+        this.store = store;
+        this.memory = memory;
+        this.rules = rules;
+    }
+
+    /// A new coordinator waits for the members that the last one had.
+    void begin(Moment now) {
+        store.groups().values().stream()
+                .filter(group -> group.members().isEmpty() && group.meta().hasMembers())
+                .forEach(group -> {
+                    var classic = new ClassicGroup(group.id(), group.meta().user(), store, config, rules);
+                    classic.awaitReturn(now);
+                    groups.put(group.id(), classic);
+                    schedule(classic);
+                });
+    }
+
+    Optional<ClassicGroup> living(GroupId id) {
+        return Optional.ofNullable(groups.get(id)).filter(ClassicGroup::isLiving);
+    }
+
+    boolean isLiving(GroupId id) {
+        return living(id).isPresent();
+    }
+
+    int members(GroupId id) {
+        return living(id).map(group -> group.members().size()).orElse(0);
+    }
+
+    /// Whether a member reads the topic, as far as that can be told.
+    boolean mayRead(GroupId id, String topic) {
+        return living(id)
+                .flatMap(group -> group.members().first(member -> {
+                    var topics = member.terms().topics();
+                    return topics.isEmpty() || topics.contains(topic);
+                }))
+                .isPresent();
+    }
+
+    /// Refuses whoever needs a group without members, as long as those of the last coordinator may come again.
+    Optional<GroupReply.Refused> unsure(GroupId id) {
+        return living(id)
+                .filter(group -> group.members().isEmpty())
+                .map(_ -> RequestChecks.refused(
+                        GroupError.COORDINATOR_LOADING,
+                        "group '%s' had members when its coordinator changed, and they may come again: try again"
+                                .formatted(id)));
+    }
+
+    NavigableSet<GroupId> living() {
+        var living = new TreeSet<>(groups.keySet());
+        living.removeIf(id -> !isLiving(id));
+        return living;
+    }
+
+    OptionalLong nextMillis() {
+        return deadlines.nextMillis();
+    }
+
+    void tick(Changes changes) {
+        for (var id : deadlines.due(changes.now().monotonicMillis())) {
+            if (changes.isLarge()) {
+                break; // The others are due still.
+            }
+            Optional.ofNullable(groups.get(id)).ifPresent(group -> {
+                group.tick(changes);
+                settle(group, changes);
+            });
+        }
+    }
+
+    /// The group goes on as far as what happened allows.
+    private void settle(ClassicGroup group, Changes changes) {
+        group.settle(changes);
+        schedule(group);
+    }
+
+    private void schedule(ClassicGroup group) {
+        var id = group.id();
+        if (group.state() == State.DEAD) {
+            groups.remove(id);
+            deadlines.remove(id);
+            memory.countClassic(id, group.creator(), 0);
+            return;
+        }
+        memory.countClassic(
+                id,
+                group.creator(),
+                Footprints.classicGroup(id) + group.members().bytes());
+        deadlines.set(id, group.dueAtMillis());
+    }
+
+    /// The answer, or empty if it waits.
+    Optional<GroupReply> join(RequestNumber ticket, ClassicRequest.Join join, Changes changes) {
+        var id = join.group();
+        if (hasOtherMembers(id)) {
+            return Optional.of(ClassicRefusals.otherKind(id));
+        }
+        var known = Optional.ofNullable(groups.get(id));
+        var group = known.orElseGet(() -> newGroup(id, changes));
+        var former = group.members()
+                .get(join.member())
+                .or(() -> join.terms().instance().flatMap(group.members()::named));
+        long more = Footprints.classicMember(join.member(), join.terms())
+                - former.map(ClassicMember::termsBytes).orElse(0L)
+                + (known.isPresent() ? 0 : Footprints.classicGroup(id));
+        var noRoom = memory.claimTransient(id, more, changes);
+        if (noRoom.isPresent()) {
+            return Optional.of(noRoom.get());
+        }
+        groups.put(id, group);
+        var answer = new ClassicJoin(group, ticket, join, rules, changes).answer();
+        settle(group, changes);
+        return answer;
+    }
+
+    private boolean hasOtherMembers(GroupId id) {
+        return store.group(id).filter(group -> !group.members().isEmpty()).isPresent();
+    }
+
+    private ClassicGroup newGroup(GroupId id, Changes changes) {
+        return new ClassicGroup(id, changes.caller().user(), store, config, rules);
+    }
+
+    /// The answer, or empty if it waits for the leader's assignments.
+    Optional<GroupReply> sync(RequestNumber ticket, ClassicRequest.Sync sync, Changes changes) {
+        return askAs(
+                sync.member(),
+                sync.group(),
+                group -> {
+                    var answer = memory.claimTransient(group.id(), group.assignedBytes(sync), changes)
+                            .<GroupReply>map(refused -> refused)
+                            .or(() -> group.sync(ticket, sync, changes));
+                    schedule(group);
+                    return answer;
+                },
+                changes);
+    }
+
+    GroupReply heartbeat(ClassicRequest.Heartbeat heartbeat, Changes changes) {
+        return refusalIf(group -> group.callsMembers(changes.now()), heartbeat.member(), heartbeat.group(), changes)
+                .orElseGet(GroupReply.Done::new);
+    }
+
+    /// Why the member may not commit; empty if it may. It may until the next generation has begun: it commits what it
+    /// has read before it joins again.
+    ///
+    /// @param inTransaction as in Kafka, such a commit does not wait for the assignments: producers would fail
+    Optional<GroupReply> commitRefusal(ClassicRequest.Ref member, GroupId id, boolean inTransaction, Changes changes) {
+        return refusalIf(group -> !inTransaction && group.state() == State.COMPLETING_REBALANCE, member, id, changes);
+    }
+
+    private Optional<GroupReply> refusalIf(
+            Predicate<ClassicGroup> rebalances, ClassicRequest.Ref member, GroupId id, Changes changes) {
+        return askAs(
+                member,
+                id,
+                group -> rebalances.test(group) ? Optional.of(ClassicRefusals.rebalancing(id)) : Optional.empty(),
+                changes);
+    }
+
+    /// What the group answers to a member, or that this is none in its present generation.
+    private Optional<GroupReply> askAs(
+            ClassicRequest.Ref member,
+            GroupId id,
+            Function<ClassicGroup, Optional<GroupReply>> question,
+            Changes changes) {
+        var group = living(id);
+        if (group.isEmpty()) {
+            return Optional.of(ClassicRefusals.unknownMember(id, member.member().value()));
+        }
+        var stranger = group.get().stranger(member, changes.now());
+        var answer = stranger.isPresent() ? stranger.<GroupReply>map(refused -> refused) : question.apply(group.get());
+        // Not settled: what the member commits belongs before the next generation, even if that is due. Nor is anything
+        // due earlier because a member was heard of, unless it was not known.
+        if (group.get().isReturning()) {
+            schedule(group.get());
+        }
+        return answer;
+    }
+
+    /// Returns the refusal for each leaver, in their order; empty where it has left.
+    List<Optional<GroupReply.Refused>> leave(ClassicRequest.Leave leave, Changes changes) {
+        var id = leave.group();
+        var group = Optional.ofNullable(groups.get(id)).orElseGet(() -> newGroup(id, changes));
+        var results = leave.leavers().stream()
+                .map(leaver -> group.leave(leaver, changes))
+                .toList();
+        settle(group, changes);
+        return results;
+    }
+}

@@ -1,0 +1,136 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.group.ClassicReply.State;
+import io.weirlog.coordinator.group.ClassicRequest.IdSource;
+import java.util.Optional;
+
+/// Somebody joins a classic group.
+final class ClassicJoin {
+    private final ClassicGroup group;
+    private final ClassicMembers members;
+    private final RequestNumber ticket;
+    private final ClassicRequest.Join join;
+    private final Rules rules;
+    private final Changes changes;
+
+    ClassicJoin(ClassicGroup group, RequestNumber ticket, ClassicRequest.Join join, Rules rules, Changes changes) {
+        this.group = group;
+        this.members = group.members();
+        this.ticket = ticket;
+        this.join = join;
+        this.rules = rules;
+        this.changes = changes;
+    }
+
+    /// The answer, or empty if it waits for the next generation.
+    Optional<GroupReply> answer() {
+        var hasId = join.idSource() == IdSource.CLIENT;
+        var former =
+                hasId ? members.get(join.member()) : join.terms().instance().flatMap(members::named);
+        if (!members.agreeWith(join.terms(), former)) {
+            return Optional.of(ClassicRefusals.noCommonProtocol(group.id()));
+        }
+        if (hasId) {
+            return former.isPresent() ? again(former.get()) : withId();
+        }
+        return former.isPresent() ? inPlaceOf(former.get()) : withoutId();
+    }
+
+    private Optional<GroupReply> withoutId() {
+        var id = join.member();
+        if (members.get(id).isPresent() || members.expects(id)) {
+            return Optional.of(RequestChecks.invalid("member id '%s' is in use: draw another one".formatted(id)));
+        }
+        if (members.isFull()) {
+            return Optional.of(ClassicRefusals.full(group.id()));
+        }
+        if (join.idSource() == IdSource.DRAWN_TO_CONFIRM
+                && join.terms().instance().isEmpty()) {
+            members.expect(id, join.terms().sessionMillis(), changes.now());
+            return Optional.of(new GroupReply.Classic(new ClassicReply.ConfirmId(id)));
+        }
+        return enter();
+    }
+
+    /// One that was given its id, or that comes again to a new coordinator.
+    private Optional<GroupReply> withId() {
+        var id = join.member();
+        var instance = join.terms().instance();
+        var replaced = group.replaced(id, instance);
+        if (replaced.isPresent()) {
+            return Optional.of(replaced.get());
+        }
+        var isAwaited = members.expects(id) || group.isReturning();
+        if (!isAwaited || instance.flatMap(members::named).isPresent()) {
+            return members.stranger(id, instance).map(refused -> refused);
+        }
+        if (!members.expects(id)) {
+            if (members.isFull()) {
+                return Optional.of(ClassicRefusals.full(group.id()));
+            }
+            group.returned(id, changes.now());
+        }
+        return enter();
+    }
+
+    private Optional<GroupReply> enter() {
+        var member =
+                new ClassicMember(join.member(), join.terms(), changes.now().monotonicMillis());
+        group.rebalance(because("member %s joins"), changes);
+        group.add(member, changes.now());
+        member.awaitGeneration(ticket, changes);
+        return Optional.empty();
+    }
+
+    private Optional<GroupReply> again(ClassicMember member) {
+        var stranger = members.stranger(member.id(), join.terms().instance());
+        if (stranger.isPresent()) {
+            return Optional.of(stranger.get());
+        }
+        var saysTheSame = member.terms().protocols().equals(join.terms().protocols());
+        member.says(join.terms());
+        group.storeSession(join.terms(), changes);
+        // A leader that has assigned joins again when topics have changed, of which its metadata say nothing.
+        var goesOn = saysTheSame
+                && switch (group.state()) {
+                    case COMPLETING_REBALANCE -> true;
+                    case STABLE -> !group.isLeader(member.id());
+                    case EMPTY, PREPARING_REBALANCE, DEAD -> false;
+                };
+        if (goesOn) {
+            // Its answer was lost.
+            member.heard(changes.now());
+            member.assign(rules.keptAssignment(member.assignment()));
+            return Optional.of(group.joined(member, false));
+        }
+        group.rebalance(because("member %s joins again"), changes);
+        member.awaitGeneration(ticket, changes);
+        return Optional.empty();
+    }
+
+    /// The next process of a static member. Where it wants what the one before wanted, the others go on undisturbed.
+    private Optional<GroupReply> inPlaceOf(ClassicMember former) {
+        var formerLeader = group.isLeader(former.id());
+        var next = former.successor(join.member(), join.terms(), changes.now().monotonicMillis());
+        group.replace(former, next, changes);
+        // The bytes differ: they may say in which generation the process was.
+        var wantsTheSame = former.terms().topics().equals(next.terms().topics());
+        if (group.state() == State.STABLE
+                && wantsTheSame
+                && members.chooseProtocol().equals(group.protocol())) {
+            // A leader that cannot be told that it need not assign is told that another one leads.
+            return Optional.of(
+                    formerLeader && !join.maySkipAssignment()
+                            ? group.joined(next, former.id(), false)
+                            : group.joined(next, formerLeader));
+        }
+        group.rebalance(because("member %s takes the place of a static member"), changes);
+        next.awaitGeneration(ticket, changes);
+        return Optional.empty();
+    }
+
+    private String because(String what) {
+        return ClassicRefusals.because(what.formatted(join.member()), join.reason());
+    }
+}

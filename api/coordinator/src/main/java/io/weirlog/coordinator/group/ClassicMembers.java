@@ -1,0 +1,228 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.InvariantViolation;
+import io.weirlog.coordinator.Moment;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// The members of a classic group, in the order in which they joined, and what they agree on.
+final class ClassicMembers {
+    private final GroupId group;
+    private final int membersMax;
+    private final Map<MemberId, ClassicMember> members = new LinkedHashMap<>();
+    /// Ids that clients were given to join with.
+    private final NavigableMap<MemberId, Expected> expected = new TreeMap<>();
+
+    /// @param awaitedUntilMillis until when others wait for it
+    /// @param untilMillis until when it may join
+    private record Expected(long awaitedUntilMillis, long untilMillis) {}
+
+    ClassicMembers(GroupId group, int membersMax) {
+        this.group = group;
+        this.membersMax = membersMax;
+    }
+
+    Collection<ClassicMember> all() {
+        return Collections.unmodifiableCollection(members.values());
+    }
+
+    int size() {
+        return members.size();
+    }
+
+    boolean isEmpty() {
+        return members.isEmpty();
+    }
+
+    Optional<ClassicMember> get(MemberId id) {
+        return Optional.ofNullable(members.get(id));
+    }
+
+    /// One that is known to be a member.
+    ClassicMember existing(MemberId id) {
+        return get(id).orElseThrow(() -> new InvariantViolation("member %s is gone".formatted(id)));
+    }
+
+    /// The static member of that name.
+    Optional<ClassicMember> named(InstanceId instance) {
+        var name = Optional.of(instance);
+        return first(member -> member.terms().instance().equals(name));
+    }
+
+    Optional<ClassicMember> first(Predicate<ClassicMember> which) {
+        return members.values().stream().filter(which).findFirst();
+    }
+
+    boolean all(Predicate<ClassicMember> what) {
+        return members.values().stream().allMatch(what);
+    }
+
+    List<ClassicMember> those(Predicate<ClassicMember> which) {
+        return members.values().stream().filter(which).toList();
+    }
+
+    boolean isFull() {
+        return members.size() + expected.size() >= membersMax;
+    }
+
+    void expect(MemberId id, int sessionMillis, Moment now) {
+        var awaitedMillis = Math.min(sessionMillis, GroupConfig.CONFIRM_MILLIS_MAX);
+        expected.put(id, new Expected(now.monotonicMillis() + awaitedMillis, now.monotonicMillis() + sessionMillis));
+    }
+
+    boolean expects(MemberId id) {
+        return expected.containsKey(id);
+    }
+
+    boolean expectsNobody() {
+        return expected.isEmpty();
+    }
+
+    /// When nobody need be waited for any longer who was given an id; empty if nobody was.
+    OptionalLong awaitedUntilMillis() {
+        return expected.values().stream()
+                .mapToLong(Expected::awaitedUntilMillis)
+                .max();
+    }
+
+    /// Returns whether it was expected.
+    boolean expectNoMore(MemberId id) {
+        return expected.remove(id) != null;
+    }
+
+    void forgetOverdue(Moment now) {
+        expected.values().removeIf(one -> one.untilMillis() <= now.monotonicMillis());
+    }
+
+    /// Why this is no member; empty if it is.
+    Optional<GroupReply.Refused> stranger(MemberId id, Optional<InstanceId> instance) {
+        var member = get(id);
+        if (member.isPresent()
+                && (instance.isEmpty() || member.get().terms().instance().equals(instance))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                instance.flatMap(this::named).isPresent()
+                        ? ClassicRefusals.fenced(group)
+                        : ClassicRefusals.unknownMember(group, id.value()));
+    }
+
+    /// When something has to be done about one of them if nothing happens.
+    long dueAtMillis() {
+        var due = expected.values().stream()
+                .mapToLong(Expected::untilMillis)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        for (var member : members.values()) {
+            due = Math.min(due, member.dueAtMillis().orElse(due));
+        }
+        return due;
+    }
+
+    void add(ClassicMember member) {
+        expected.remove(member.id());
+        members.put(member.id(), member);
+    }
+
+    void remove(ClassicMember member) {
+        members.remove(member.id());
+    }
+
+    /// What the leader is told.
+    List<ClassicReply.JoinedMember> introduced(String protocol) {
+        return members.values().stream()
+                .map(member -> new ClassicReply.JoinedMember(
+                        member.id(), member.terms().instance(), member.metadata(protocol)))
+                .toList();
+    }
+
+    List<ClassicReply.MemberDescription> described(String protocol, Moment now) {
+        return members.values().stream()
+                .map(member -> new ClassicReply.MemberDescription(
+                        member.id(),
+                        member.terms(),
+                        member.metadata(protocol),
+                        member.assignment(),
+                        member.silentMillis(now)))
+                .toList();
+    }
+
+    long bytes() {
+        return members.values().stream().mapToLong(ClassicMember::bytes).sum()
+                + expected.keySet().stream()
+                        .mapToLong(Footprints::expectedMember)
+                        .sum();
+    }
+
+    /// How long members are waited for: as long as the slowest may take.
+    int rebalanceMillis() {
+        return members.values().stream()
+                .mapToInt(member -> member.terms().rebalanceMillis())
+                .max()
+                .orElse(0);
+    }
+
+    /// The longest session timeout; 0 without members.
+    int sessionMillisMax() {
+        return members.values().stream()
+                .mapToInt(member -> member.terms().sessionMillis())
+                .max()
+                .orElse(0);
+    }
+
+    /// What the group is for; empty text while nobody has said it.
+    String protocolType() {
+        return first(ClassicMember::isKnown)
+                .map(member -> member.terms().protocolType())
+                .orElse("");
+    }
+
+    /// Whether somebody who says this would have a protocol in common with all others.
+    ///
+    /// @param self who says it, if it is a member already
+    boolean agreeWith(ClassicMetadata terms, Optional<ClassicMember> self) {
+        var others = those(member -> member.isKnown() && !self.equals(Optional.of(member)));
+        return !terms.protocolType().isEmpty()
+                && others.stream()
+                        .allMatch(other -> other.terms().protocolType().equals(terms.protocolType()))
+                && terms.protocols().stream().anyMatch(protocol -> areKnown(protocol.name(), others));
+    }
+
+    private static boolean areKnown(String protocol, Collection<ClassicMember> members) {
+        return members.stream().allMatch(member -> knows(member, protocol));
+    }
+
+    private static boolean knows(ClassicMember member, String protocol) {
+        return member.terms().protocols().stream().anyMatch(one -> one.name().equals(protocol));
+    }
+
+    /// Each member votes for the first protocol on its list that all know. Of several with as many votes the one that
+    /// comes first with the first member.
+    String chooseProtocol() {
+        var known = first(_ -> true).stream()
+                .flatMap(member -> member.terms().protocols().stream())
+                .map(ClassicMetadata.Protocol::name)
+                .filter(protocol -> areKnown(protocol, members.values()))
+                .toList();
+        Map<String, Integer> votes = new HashMap<>();
+        for (var member : members.values()) {
+            member.terms().protocols().stream()
+                    .map(ClassicMetadata.Protocol::name)
+                    .filter(known::contains)
+                    .findFirst()
+                    .ifPresent(protocol -> votes.merge(protocol, 1, Integer::sum));
+        }
+        return known.stream()
+                .reduce((one, other) -> votes.getOrDefault(other, 0) > votes.getOrDefault(one, 0) ? other : one)
+                .orElseThrow(() -> new InvariantViolation("members of a group have no protocol in common"));
+    }
+}

@@ -1,0 +1,96 @@
+package io.weirlog.coordinator.group;
+
+/// Estimates the heap that the parts of a group take, with the entries of the maps that hold them.
+///
+/// Every record repeats its group's id. Each part therefore also counts the excess of a very long id, so that the
+/// records that rewrite or delete a group are as bounded as its state.
+final class Footprints {
+    /// One partition in a member's target, and again in its assignment.
+    static final long PARTITION_BYTES = 180;
+
+    static final long ENDED_TRANSACTION_BYTES = 112;
+
+    private static final long GROUP_BYTES = 900;
+    private static final long MEMBER_BYTES = 1_000;
+    private static final long OFFSET_BYTES = 280;
+    /// At worst each pending offset is the only one of its transaction.
+    private static final long PENDING_BYTES = 300;
+
+    private static final long CLASSIC_GROUP_BYTES = 1_200;
+    private static final long CLASSIC_MEMBER_BYTES = 900;
+    /// An object with its array or entry, such as a string in a list.
+    private static final long ITEM_BYTES = 88;
+    /// The keys of a member's three records and of its session each have a copy of its id.
+    private static final int MEMBER_ID_COPIES = 4;
+
+    private Footprints() {}
+
+    static long group(GroupId id, GroupMeta meta) {
+        long bytes = GROUP_BYTES + 2 * text(id.value()) + text(meta.user());
+        bytes += meta.requests().size() * ITEM_BYTES;
+        for (var member : meta.replacedMembers()) {
+            bytes += ITEM_BYTES + text(member.value());
+        }
+        return bytes;
+    }
+
+    /// A member without its partitions.
+    static long member(GroupId group, MemberId id, MemberMetadata terms) {
+        long bytes = MEMBER_BYTES + MEMBER_ID_COPIES * (text(id.value()) + idExcess(group));
+        bytes += text(terms.clientId()) + text(terms.rack());
+        bytes += terms.instance().map(instance -> text(instance.value())).orElse(0L);
+        bytes += terms.subscription().pattern().map(Footprints::text).orElse(0L);
+        return bytes + names(terms.subscription().topics());
+    }
+
+    static long assignment(CurrentAssignment current) {
+        return (current.assigned().size() + current.revoking().size()) * PARTITION_BYTES;
+    }
+
+    static long offset(GroupId group, String note) {
+        return OFFSET_BYTES + idExcess(group) + text(note);
+    }
+
+    static long pending(GroupId group, String note) {
+        return PENDING_BYTES + offset(group, note);
+    }
+
+    /// A classic group without its members.
+    static long classicGroup(GroupId id) {
+        return CLASSIC_GROUP_BYTES + 2 * text(id.value());
+    }
+
+    /// A member of a classic group without its assignment.
+    static long classicMember(MemberId id, ClassicMetadata terms) {
+        long items = 2L * terms.protocols().size() + terms.topics().size();
+        long instance = terms.instance().map(name -> text(name.value())).orElse(0L);
+        return CLASSIC_MEMBER_BYTES + text(id.value()) + instance + items * ITEM_BYTES + terms.bytes();
+    }
+
+    /// An id that a client was given to join with.
+    static long expectedMember(MemberId id) {
+        return 2 * ITEM_BYTES + text(id.value());
+    }
+
+    static long names(Iterable<String> names) {
+        long bytes = 0;
+        for (var name : names) {
+            bytes += ITEM_BYTES + text(name);
+        }
+        return bytes;
+    }
+
+    private static long idExcess(GroupId group) {
+        return Math.max(0, group.value().length() - GroupConfig.ID_CHARS_MAX);
+    }
+
+    /// The JVM keeps one byte for each character if all are Latin-1, and otherwise two.
+    private static long text(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xFF) {
+                return 2L * text.length();
+            }
+        }
+        return text.length();
+    }
+}

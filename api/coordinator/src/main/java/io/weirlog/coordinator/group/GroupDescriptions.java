@@ -1,0 +1,212 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Moment;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Says what a group is like, and why it is not at rest.
+final class GroupDescriptions {
+    /// An explanation names so many members, and so many partitions of each.
+    private static final int NAMED_MAX = 5;
+    /// So many members are told of that let others wait, and so many that wait.
+    private static final int DELAYS_MAX = 20;
+
+    private final GroupStore store;
+    private final SubscribedTopics topics;
+    private final HeartbeatTracker watch;
+    private final ClassicGroups classic;
+    private final RegroupQueue toRegroup;
+
+    GroupDescriptions(
+            GroupStore store,
+            SubscribedTopics topics,
+            HeartbeatTracker watch,
+            ClassicGroups classic,
+            RegroupQueue toRegroup) {
+        this.store = store;
+        this.topics = topics;
+        this.watch = watch;
+        this.classic = classic;
+        this.toRegroup = toRegroup;
+    }
+
+    GroupReply describe(GroupId id, Moment now) {
+        var classicGroup = classic.living(id);
+        if (store.group(id).isEmpty() && classicGroup.isEmpty()) {
+            return Offsets.unknownGroup(id);
+        }
+        // One that has not come to a generation yet is not in the log.
+        var group = store.group(id).orElseGet(() -> new Group(id));
+        var members = new ArrayList<GroupReply.MemberDescription>();
+        group.members()
+                .forEach((member, terms) -> members.add(new GroupReply.MemberDescription(
+                        member,
+                        terms,
+                        group.assignment(member),
+                        group.target(member),
+                        watch.silentMillis(new MemberKey(id, member), now))));
+        var unsettled = group.members().keySet().stream()
+                .filter(member -> !group.isSettled(member))
+                .toList();
+        var delays = classicGroup.map(one -> delays(one, now)).orElseGet(() -> delays(group, unsettled, now));
+        return new GroupReply.Described(new GroupReply.GroupDescription(
+                summary(id),
+                reason(delays, unsettled),
+                delays,
+                group.meta(),
+                members,
+                classicGroup
+                        .map(one -> one.members().described(one.protocol(), now))
+                        .orElseGet(List::of),
+                group.offsets()));
+    }
+
+    GroupReply list(String after, int countMax) {
+        var from = new GroupId(after);
+        int count = Math.clamp(countMax, 0, GroupConfig.LISTED_GROUPS_MAX);
+        var ids = new TreeSet<>(classic.living().tailSet(from, after.isEmpty()));
+        store.groups().tailMap(from, after.isEmpty()).keySet().stream()
+                .limit(count)
+                .forEach(ids::add);
+        return new GroupReply.Listed(
+                ids.stream().limit(count).map(this::summary).toList());
+    }
+
+    private GroupReply.GroupSummary summary(GroupId id) {
+        return classic.living(id).map(GroupDescriptions::summary).orElseGet(() -> summary(store.existing(id)));
+    }
+
+    private static GroupReply.GroupSummary summary(ClassicGroup group) {
+        var isStable = group.state() == ClassicReply.State.STABLE;
+        var members = group.members();
+        return new GroupReply.GroupSummary(
+                group.id(),
+                isStable ? GroupReply.GroupState.STABLE : GroupReply.GroupState.RECONCILING,
+                members.size(),
+                group.generation(),
+                Optional.of(new ClassicReply.Summary(group.state(), members.protocolType(), group.protocol())));
+    }
+
+    private GroupReply.GroupSummary summary(Group group) {
+        var state = GroupReply.GroupState.EMPTY;
+        if (!group.members().isEmpty()) {
+            state = group.isStable() && !toRegroup.contains(group.id())
+                    ? GroupReply.GroupState.STABLE
+                    : GroupReply.GroupState.RECONCILING;
+        }
+        return new GroupReply.GroupSummary(
+                group.id(), state, group.members().size(), group.meta().epoch(), Optional.empty());
+    }
+
+    private static List<GroupDelay> delays(ClassicGroup group, Moment now) {
+        return switch (group.state()) {
+            case PREPARING_REBALANCE -> List.of(group.joining(NAMED_MAX, now));
+            case COMPLETING_REBALANCE ->
+                List.of(new GroupDelay.Assigning(
+                        group.rebalanceReason(),
+                        group.members().those(member -> group.isLeader(member.id())).stream()
+                                .map(ClassicMember::id)
+                                .toList()));
+            case EMPTY, STABLE, DEAD -> List.of();
+        };
+    }
+
+    /// Those who have to let go come first: the others wait for them.
+    private List<GroupDelay> delays(Group group, List<MemberId> unsettled, Moment now) {
+        var delays = new ArrayList<GroupDelay>();
+        if (toRegroup.contains(group.id())) {
+            delays.add(new GroupDelay.Regrouping());
+        }
+        unsettled.stream()
+                .flatMap(member -> revoking(group, member, now).stream())
+                .limit(DELAYS_MAX)
+                .forEach(delays::add);
+        unsettled.stream()
+                .flatMap(member -> waiting(group, member).stream())
+                .limit(DELAYS_MAX)
+                .forEach(delays::add);
+        return delays;
+    }
+
+    private Optional<GroupDelay> revoking(Group group, MemberId member, Moment now) {
+        var current = group.assignment(member);
+        if (current.revoking().isEmpty()) {
+            return Optional.empty();
+        }
+        var key = new MemberKey(group.id(), member);
+        return Optional.of(new GroupDelay.Revoking(
+                member,
+                current.revoking().navigableKeySet(),
+                watch.heldMillis(key, now).orElse(0),
+                watch.silentMillis(key, now),
+                watch.revokeMillis(key, now).orElse(0)));
+    }
+
+    private static Optional<GroupDelay> waiting(Group group, MemberId member) {
+        var awaited = group.awaited(member);
+        if (awaited.isEmpty()) {
+            return Optional.empty();
+        }
+        var holders = awaited.stream()
+                .flatMap(partition -> group.owner(partition).stream())
+                .distinct()
+                .limit(NAMED_MAX)
+                .toList();
+        return Optional.of(new GroupDelay.Waiting(member, awaited, holders));
+    }
+
+    private String reason(List<GroupDelay> delays, List<MemberId> unsettled) {
+        var reasons = new ArrayList<String>();
+        var named = new HashSet<MemberId>();
+        for (var delay : delays.subList(0, Math.min(NAMED_MAX, delays.size()))) {
+            reasons.add(text(delay));
+            member(delay).ifPresent(named::add);
+        }
+        var left = unsettled.stream().filter(member -> !named.contains(member)).count();
+        if (left > 0) {
+            reasons.add("%d more members are not settled".formatted(left));
+        }
+        return String.join("; ", reasons);
+    }
+
+    private static Optional<MemberId> member(GroupDelay delay) {
+        return switch (delay) {
+            case GroupDelay.Revoking revoking -> Optional.of(revoking.member());
+            case GroupDelay.Waiting waiting -> Optional.of(waiting.member());
+            case GroupDelay.Regrouping _, GroupDelay.Joining _, GroupDelay.Assigning _ -> Optional.empty();
+        };
+    }
+
+    private String text(GroupDelay delay) {
+        return switch (delay) {
+            case GroupDelay.Regrouping() ->
+                "partitions are about to be shared out anew, since members or topics have changed";
+            case GroupDelay.Revoking(var member, var partitions, var _, var silentMillis, var fencedMillis) ->
+                "member %s has not acknowledged that it lost %s; silent for %s s, fenced in %s s if it does not"
+                        .formatted(member, names(partitions), silentMillis / 1000, fencedMillis / 1000);
+            case GroupDelay.Waiting(var member, var partitions, var holders) ->
+                "member %s waits for %s, which %s has not let go of"
+                        .formatted(
+                                member,
+                                names(partitions),
+                                holders.stream().map(MemberId::value).collect(Collectors.joining(", ")));
+            case GroupDelay.Joining joining ->
+                "%s; %d of %d members have joined again"
+                        .formatted(joining.cause(), joining.joined(), joining.members());
+            case GroupDelay.Assigning(var cause, var _) -> cause + "; the leader has still to assign";
+        };
+    }
+
+    private String names(Collection<TopicPartition> partitions) {
+        List<String> named =
+                partitions.stream().limit(NAMED_MAX).map(topics.topics()::text).toList();
+        var more = partitions.size() - named.size();
+        return String.join(", ", named) + (more > 0 ? " and %d more".formatted(more) : "");
+    }
+}

@@ -1,0 +1,208 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.coordinator.RequestNumber;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// All groups of one partition of `__offsets`: a pure state machine. Whoever leads the partition replays its log
+/// into a new machine, tells it that it is `Loaded` and which topics there are, and lets it decide from then on;
+/// [GroupResult] says what must become of what it decides.
+///
+/// The state changes by records alone, the same way in a step as in a replay (G5). Besides, the machine remembers
+/// who it heard of when and who waits for an answer, which dies with it: members count as heard of when the next
+/// one begins. So do the members of classic groups, who come again ([ClassicGroup]).
+///
+/// A machine that throws an [io.weirlog.common.InvariantViolation] contradicts itself, and must not be used further.
+public final class GroupMachine {
+    private final GroupStore store;
+    private final SubscribedTopics topics = new SubscribedTopics();
+    private final Rules rules;
+    private final RequestChecks checks;
+    private final GroupIdChecks ids;
+    private final Rebalance rebalance;
+    private final HeartbeatTracker watch;
+    private final Membership membership;
+    private final ClassicGroups classic;
+    private final TransactionalOffsets transactional;
+    private final Offsets offsets;
+    private final OffsetDeletions deletions;
+    private final OffsetExpiry expiry;
+    private final GroupDescriptions descriptions;
+    private final RegroupQueue toRegroup = new RegroupQueue();
+
+    private boolean loaded;
+    private boolean topicsKnown;
+    private long nowMillis;
+
+    public GroupMachine(GroupConfig config, MemoryBudget budget) {
+        this(config, budget, new Rules());
+    }
+
+    GroupMachine(GroupConfig config, MemoryBudget budget, Rules rules) {
+        var shares = new MemoryShares(budget);
+        store = new GroupStore(shares);
+        var memory = new GroupMemory(store, shares, budget);
+        this.rules = rules;
+        checks = new RequestChecks(config);
+        ids = new GroupIdChecks(id -> store.group(id).isPresent());
+        rebalance = new Rebalance(topics, toRegroup, rules);
+        watch = new HeartbeatTracker(config, store, rebalance, rules);
+        classic = new ClassicGroups(config, store, memory, rules);
+        membership = new Membership(new JoinLimits(config, topics, memory), store, watch, rebalance, classic, rules);
+        transactional = new TransactionalOffsets(store, topics, memory);
+        offsets = new Offsets(memory, store, topics, watch, classic, transactional, rules);
+        deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
+        expiry = new OffsetExpiry(config, store, topics, classic, transactional, rules);
+        descriptions = new GroupDescriptions(store, topics, watch, classic, toRegroup);
+    }
+
+    /// Takes in a record of the log: all of them in order, before anything else.
+    public void replay(GroupRecord record) {
+        rules.replay(store, record);
+    }
+
+    /// The metadata that the coordinator needs at least: older [Topics] are passed over, and until newer ones come
+    /// every request is refused. Empty once the machine has them.
+    public OptionalLong metadataIndexNeeded() {
+        return topicsKnown ? OptionalLong.empty() : OptionalLong.of(store.metadataIndex());
+    }
+
+    public GroupResult step(GroupEvent event) {
+        var caller = event instanceof GroupEvent.Requested(var _, var _, GroupRequest.From from)
+                ? from.caller()
+                : Caller.BROKER;
+        var changes = new Changes(store, event.now(), caller);
+        nowMillis = event.now().monotonicMillis();
+        switch (event) { // No default: a new event must not compile until it is handled.
+            case GroupEvent.Loaded _ -> load(changes);
+            case GroupEvent.TopicsChanged(var _, var now) -> topicsChanged(now, changes);
+            case GroupEvent.Tick _ -> tick(changes);
+            case GroupEvent.Requested(var _, var ticket, var request) ->
+                answer(ticket, request, changes).ifPresent(reply -> changes.answer(ticket, reply));
+        }
+        watch.settle(changes);
+        return changes.outcome();
+    }
+
+    /// When a [GroupEvent.Tick] is due, by the monotonic clock; empty before the machine answers requests.
+    public OptionalLong nextTickMillis() {
+        if (!isReady()) {
+            return OptionalLong.empty();
+        }
+        var next = expiry.nextMillis(nowMillis);
+        next = Math.min(next, watch.nextMillis().orElse(next));
+        next = Math.min(next, classic.nextMillis().orElse(next));
+        return OptionalLong.of(Math.min(next, toRegroup.nextMillis().orElse(next)));
+    }
+
+    /// The fewest records that make the state: equal for equal states (G5).
+    public List<GroupRecord> records() {
+        return store.records();
+    }
+
+    private void load(Changes changes) {
+        store.checkWhole();
+        loaded = true;
+        expiry.begin(changes.now());
+        if (isReady()) {
+            beginWatch(changes);
+            regroupAll(changes);
+        }
+    }
+
+    private void topicsChanged(Topics now, Changes changes) {
+        if (!rules.mayBelieve(
+                now, Math.max(store.metadataIndex(), topics.topics().metadataIndex()))) {
+            return;
+        }
+        topics.changed(now);
+        var wasReady = isReady();
+        topicsKnown = true;
+        if (isReady() && !wasReady) {
+            beginWatch(changes);
+        }
+        regroupAll(changes);
+    }
+
+    private void beginWatch(Changes changes) {
+        watch.begin(changes);
+        classic.begin(changes.now());
+    }
+
+    private void tick(Changes changes) {
+        if (isReady()) {
+            watch.tick(changes);
+            classic.tick(changes);
+            expiry.tick(changes);
+            regroupSome(changes);
+        }
+    }
+
+    private boolean isReady() {
+        return loaded && topicsKnown;
+    }
+
+    private void regroupAll(Changes changes) {
+        if (isReady()) {
+            store.groups().keySet().forEach(group -> toRegroup.add(group, nowMillis));
+            regroupSome(changes);
+        }
+    }
+
+    private void regroupSome(Changes changes) {
+        while (!changes.isLarge()) {
+            var next = toRegroup.poll(nowMillis);
+            if (next.isEmpty()) {
+                break;
+            }
+            store.group(next.get()).ifPresent(group -> {
+                expiry.forgetVanished(group, changes);
+                rebalance.regroup(group, changes);
+                changes.endPart();
+            });
+        }
+    }
+
+    private Optional<GroupReply> answer(RequestNumber ticket, GroupRequest request, Changes changes) {
+        if (!isReady()) {
+            return Optional.of(RequestChecks.refused(
+                    GroupError.COORDINATOR_LOADING,
+                    "the group's coordinator still reads what its predecessor left: try again"));
+        }
+        var problem = ids.problem(request, changes.caller()).or(() -> checks.problem(request));
+        if (problem.isPresent()) {
+            return Optional.of(problem.get());
+        }
+        return switch (request) { // No default: a new request must not compile until it is handled.
+            case GroupRequest.From(var _, var inner) -> answer(ticket, inner, changes);
+            case GroupRequest.Heartbeat heartbeat -> membership.heartbeat(ticket, heartbeat, changes);
+            case GroupRequest.Join join -> Optional.of(membership.join(join, changes));
+            case GroupRequest.Leave(var group, var member, var epoch) ->
+                Optional.of(membership.leave(group, member, epoch, changes));
+            case GroupRequest.RemoveInstance(var group, var instance) ->
+                Optional.of(membership.removeInstance(group, instance, changes));
+            case GroupRequest.CommitOffsets commit -> Optional.of(offsets.commit(commit, changes));
+            case GroupRequest.FetchOffsets fetch -> Optional.of(offsets.fetch(fetch));
+            case GroupRequest.EndTransaction end -> Optional.of(transactional.end(end, changes));
+            case GroupRequest.Classic(var classicRequest) -> answer(ticket, classicRequest, changes);
+            case GroupRequest.DescribeGroup(var group) -> Optional.of(descriptions.describe(group, changes.now()));
+            case GroupRequest.ListGroups(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
+            case GroupRequest.DeleteGroup delete -> Optional.of(deletions.deleteGroup(delete, changes));
+            case GroupRequest.DeleteOffsets delete -> Optional.of(deletions.delete(delete, changes));
+            case GroupRequest.SetOffsets set -> Optional.of(offsets.set(set, changes));
+        };
+    }
+
+    private Optional<GroupReply> answer(RequestNumber ticket, ClassicRequest request, Changes changes) {
+        return switch (request) {
+            case ClassicRequest.Join join -> classic.join(ticket, join, changes);
+            case ClassicRequest.Sync sync -> classic.sync(ticket, sync, changes);
+            case ClassicRequest.Heartbeat heartbeat -> Optional.of(classic.heartbeat(heartbeat, changes));
+            case ClassicRequest.Leave leave -> Optional.of(membership.leave(leave, changes));
+            case ClassicRequest.Commit commit -> Optional.of(offsets.commit(commit, changes));
+        };
+    }
+}

@@ -1,0 +1,125 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.MemoryShares;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Admits requests that make groups grow, within the share of their user.
+///
+/// A group is charged to the user whose request last made it grow. So a group that an administrator or an older version
+/// created passes to its consumers, and no user can fill the share of another.
+///
+/// Offsets stay for days, and a log may hold more of them than the budget allows. They must not stop the groups that
+/// exist: these need memory for their members after each restart, and for pending offsets in each transaction. Such
+/// transient state is therefore also admitted beyond the user's share, while all of it fits into half of the budget.
+final class GroupMemory {
+    /// The ends of transactions take at most this fraction of the budget.
+    private static final int ENDED_TRANSACTIONS_DIVISOR = 4;
+
+    private static final int TRANSIENT_DIVISOR = 2;
+
+    private final GroupStore store;
+    private final MemoryShares shares;
+    private final MemoryBudget budget;
+    /// The members of classic groups, which are in no record; for lookups only, since it has no order.
+    private final Map<GroupId, Charge> classic = new HashMap<>();
+
+    private long classicBytes;
+
+    private record Charge(String user, long bytes) {}
+
+    private static final Charge NO_CHARGE = new Charge(MemoryShares.UNKNOWN_USER, 0);
+
+    /// @param shares in which `store` counts its records
+    GroupMemory(GroupStore store, MemoryShares shares, MemoryBudget budget) {
+        this.store = store;
+        this.shares = shares;
+        this.budget = budget;
+    }
+
+    /// Makes room for the caller to add `moreBytes` to the group, which is created if necessary, and charges the group
+    /// to the caller. Returns the refusal if there is no room.
+    Optional<GroupReply.Refused> claim(GroupId id, long moreBytes, Changes changes) {
+        return claim(id, moreBytes, false, changes);
+    }
+
+    /// As [#claim], for members and for pending offsets that will replace committed ones.
+    Optional<GroupReply.Refused> claimTransient(GroupId id, long moreBytes, Changes changes) {
+        var fits = store.transientBytes() + classicBytes + moreBytes <= budget.bytesMax() / TRANSIENT_DIVISOR;
+        return claim(id, moreBytes, fits && store.group(id).isPresent(), changes);
+    }
+
+    private Optional<GroupReply.Refused> claim(GroupId id, long moreBytes, boolean mayExceedShare, Changes changes) {
+        if (moreBytes <= 0) {
+            return Optional.empty();
+        }
+        var user = changes.caller().user();
+        var group = store.group(id);
+        var stored =
+                group.map(one -> new Charge(one.meta().user(), one.bytes())).orElse(NO_CHARGE);
+        var members = classic.getOrDefault(id, NO_CHARGE);
+        long wanted = moreBytes + (group.isPresent() ? 0 : Footprints.group(id, GroupMeta.of(user)));
+        // The shares are judged as they will be once the group is the caller's.
+        move(stored.bytes(), stored.user(), user);
+        move(members.bytes(), members.user(), user);
+        var refusal = makeRoom(id, wanted, changes).filter(_ -> !mayExceedShare);
+        move(stored.bytes(), user, stored.user());
+        move(members.bytes(), user, members.user());
+        if (refusal.isEmpty()) {
+            if (group.isPresent() && !stored.user().equals(user)) {
+                changes.put(new GroupRecord.GroupChanged(id, group.get().meta().withUser(user)));
+            }
+            chargeClassic(id, user, members.bytes());
+        }
+        return refusal;
+    }
+
+    private void move(long bytes, String from, String to) {
+        if (!from.equals(to)) {
+            shares.add(from, -bytes);
+            shares.add(to, bytes);
+        }
+    }
+
+    private Optional<GroupReply.Refused> makeRoom(GroupId id, long bytes, Changes changes) {
+        var user = changes.caller().user();
+        while (!shares.admits(user, bytes)) {
+            var idle = store.unusedSince(changes.now().wallMillis() - GroupConfig.FORGETTABLE_IDLE_MILLIS)
+                    .filter(other -> !other.equals(id) && !classic.containsKey(other))
+                    .findFirst();
+            if (idle.isEmpty() || changes.isLarge()) {
+                return Optional.of(RequestChecks.refused(
+                        GroupError.LIMIT_REACHED,
+                        shares.refusal(user, bytes, "groups") + ": delete groups, or commit shorter notes"));
+            }
+            changes.put(new GroupRecord.GroupRemoved(idle.get()));
+        }
+        return Optional.empty();
+    }
+
+    /// Counts the members of a classic group.
+    ///
+    /// @param newUser is charged if the group has no record yet
+    /// @param bytes 0 once the group is dead
+    void countClassic(GroupId id, String newUser, long bytes) {
+        chargeClassic(id, store.group(id).map(group -> group.meta().user()).orElse(newUser), bytes);
+    }
+
+    private void chargeClassic(GroupId id, String user, long bytes) {
+        var former = Optional.ofNullable(classic.remove(id)).orElse(NO_CHARGE);
+        move(former.bytes(), former.user(), user);
+        shares.add(user, bytes - former.bytes());
+        classicBytes += bytes - former.bytes();
+        if (bytes > 0) {
+            classic.put(id, new Charge(user, bytes));
+        }
+    }
+
+    /// How many ends of transactions may be remembered. No user is charged for them, and none is refused.
+    long endedTransactionsMax() {
+        long fitting = budget.bytesMax() / ENDED_TRANSACTIONS_DIVISOR / Footprints.ENDED_TRANSACTION_BYTES;
+        return Math.clamp(fitting, 1, GroupConfig.ENDED_TRANSACTIONS_MAX);
+    }
+}

@@ -1,0 +1,184 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.InvariantViolation;
+import io.weirlog.coordinator.MemoryShares;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// All groups of one partition of `__offsets`, as its records make them. There is no other way to change them.
+final class GroupStore {
+    private final NavigableMap<GroupId, Group> groups = new TreeMap<>();
+    /// By producer, in the order in which they ended.
+    private final LinkedHashMap<Long, LastTransaction> ended = new LinkedHashMap<>();
+    /// Which groups have offsets pending, by producer; for lookups only.
+    private final Map<Long, NavigableSet<GroupId>> withPending = new HashMap<>();
+
+    /// Groups without members and offsets, the longest idle first.
+    private final NavigableSet<Unused> unused =
+            new TreeSet<>(Comparator.comparingLong(Unused::sinceMillis).thenComparing(Unused::group));
+
+    private final MemoryShares shares;
+    private long metadataIndex;
+    private long transientBytes;
+
+    private record Unused(long sinceMillis, GroupId group) {
+        static Unused of(Group group) {
+            return new Unused(group.meta().emptySinceMillis().orElse(0), group.id());
+        }
+    }
+
+    /// @param shares in which the store counts the bytes of its records
+    GroupStore(MemoryShares shares) {
+        this.shares = shares;
+    }
+
+    /// The groups that have had no members since then and have no offsets, the longest idle first.
+    Stream<GroupId> unusedSince(long wallMillis) {
+        return unused.stream().takeWhile(one -> one.sinceMillis() <= wallMillis).map(Unused::group);
+    }
+
+    /// The heap that the members and pending offsets of all groups take.
+    long transientBytes() {
+        return transientBytes;
+    }
+
+    Optional<Group> group(GroupId id) {
+        return Optional.ofNullable(groups.get(id));
+    }
+
+    /// One that is known to be there.
+    Group existing(GroupId id) {
+        return group(id).orElseThrow(() -> new InvariantViolation("group %s is gone".formatted(id)));
+    }
+
+    NavigableMap<GroupId, Group> groups() {
+        return Collections.unmodifiableNavigableMap(groups);
+    }
+
+    /// The newest metadata that any record was made with: older ones know less than the records do.
+    long metadataIndex() {
+        return metadataIndex;
+    }
+
+    /// The last transaction of the producer that has ended.
+    Optional<LastTransaction> ended(long producerId) {
+        return Optional.ofNullable(ended.get(producerId));
+    }
+
+    int endedCount() {
+        return ended.size();
+    }
+
+    /// The producer whose last transaction has ended longest ago.
+    Optional<Long> firstEnded() {
+        return Optional.ofNullable(ended.firstEntry()).map(Map.Entry::getKey);
+    }
+
+    NavigableSet<GroupId> groupsWithPending(long producerId) {
+        return withPending.getOrDefault(producerId, Collections.emptyNavigableSet());
+    }
+
+    /// Applies a record that follows all records before it, so the invariants hold after each one.
+    void apply(GroupRecord record) {
+        if (record instanceof GroupRecord.CurrentChanged(var id, var member, var current)) {
+            group(id).ifPresent(group -> group.checkOwners(member, current));
+        }
+        replay(record);
+    }
+
+    /// Applies a record of a log. Compaction may have removed any record that a later one replaces, so the invariants
+    /// hold only at the end of the log ([#checkWhole]).
+    void replay(GroupRecord record) {
+        switch (record) {
+            case GroupRecord.TransactionEnded(var producer, var last) -> {
+                if (ended.putLast(producer, last) == null) {
+                    shares.add(MemoryShares.UNKNOWN_USER, Footprints.ENDED_TRANSACTION_BYTES);
+                }
+                return;
+            }
+            case GroupRecord.EndForgotten(var producer) -> {
+                if (ended.remove(producer) != null) {
+                    shares.add(MemoryShares.UNKNOWN_USER, -Footprints.ENDED_TRANSACTION_BYTES);
+                }
+                return;
+            }
+            case GroupRecord.OffsetPending(var _, var _, var _, var pending) ->
+                metadataIndex = Math.max(metadataIndex, pending.offset().metadataIndex());
+            case GroupRecord.GroupChanged(var _, var meta) ->
+                metadataIndex = Math.max(metadataIndex, meta.metadataIndex());
+            case GroupRecord.OffsetCommitted(var _, var _, var offset) ->
+                metadataIndex = Math.max(metadataIndex, offset.metadataIndex());
+            case GroupRecord.GroupRemoved _,
+                    GroupRecord.MemberChanged _,
+                    GroupRecord.MemberRemoved _,
+                    GroupRecord.TargetChanged _,
+                    GroupRecord.TargetRemoved _,
+                    GroupRecord.CurrentChanged _,
+                    GroupRecord.CurrentRemoved _,
+                    GroupRecord.OffsetRemoved _,
+                    GroupRecord.PendingRemoved _ -> {}
+        }
+        change(groups.computeIfAbsent(record.group(), Group::new), record);
+    }
+
+    private void change(Group group, GroupRecord record) {
+        var formerUser = group.meta().user();
+        long formerBytes = group.bytes();
+        if (group.isUnused()) {
+            unused.remove(Unused.of(group));
+        }
+        transientBytes -= group.transientBytes();
+        group.apply(record);
+        transientBytes += group.transientBytes();
+        if (group.isUnused()) {
+            unused.add(Unused.of(group));
+        }
+        if (formerUser.equals(group.meta().user())) {
+            shares.add(formerUser, group.bytes() - formerBytes);
+        } else {
+            shares.add(formerUser, -formerBytes);
+            shares.add(group.meta().user(), group.bytes());
+        }
+        notePending(group, record);
+        if (group.isBlank()) {
+            groups.remove(group.id());
+        }
+    }
+
+    private void notePending(Group group, GroupRecord record) {
+        if (record instanceof GroupRecord.OffsetPending(var _, var producer, var _, var _)) {
+            withPending.computeIfAbsent(producer, _ -> new TreeSet<>()).add(group.id());
+        } else if (record instanceof GroupRecord.PendingRemoved(var _, var producer, var _)
+                && group.pending(producer).isEmpty()) {
+            var groupsLeft = withPending.getOrDefault(producer, new TreeSet<>());
+            groupsLeft.remove(group.id());
+            if (groupsLeft.isEmpty()) {
+                withPending.remove(producer);
+            }
+        }
+    }
+
+    /// After a replay.
+    void checkWhole() {
+        groups.values().forEach(Group::checkWhole);
+    }
+
+    /// The fewest records that make this state: equal for equal states.
+    List<GroupRecord> records() {
+        return Stream.concat(
+                        ended.entrySet().stream()
+                                .map(each -> new GroupRecord.TransactionEnded(each.getKey(), each.getValue())),
+                        groups.values().stream().flatMap(group -> group.records().stream()))
+                .toList();
+    }
+}

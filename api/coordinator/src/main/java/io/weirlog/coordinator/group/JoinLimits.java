@@ -1,0 +1,45 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.TopicPartition;
+import java.util.Optional;
+
+/// The limits for members whose coordinator assigns: their number, and their memory.
+final class JoinLimits {
+    private final GroupConfig config;
+    private final SubscribedTopics topics;
+    private final GroupMemory memory;
+
+    JoinLimits(GroupConfig config, SubscribedTopics topics, GroupMemory memory) {
+        this.config = config;
+        this.topics = topics;
+        this.memory = memory;
+    }
+
+    /// Makes room for a member with these terms, or returns the refusal.
+    ///
+    /// @param former the member that it replaces, which may be itself or none of the group
+    Optional<GroupReply.Refused> admit(
+            Group group, MemberId former, MemberId member, MemberMetadata terms, Changes changes) {
+        var before = group.member(former);
+        int membersMax = Math.min(config.membersMax(), GroupIdChecks.repetitionsMax(group.id()));
+        if (before.isEmpty() && group.members().size() >= membersMax) {
+            return Optional.of(RequestChecks.limit("members of a group", membersMax));
+        }
+        long more = Footprints.member(group.id(), member, terms)
+                - before.map(known -> Footprints.member(group.id(), former, known))
+                        .orElse(0L);
+        if (!before.map(MemberMetadata::subscription).equals(Optional.of(terms.subscription()))) {
+            more += 2 * Footprints.PARTITION_BYTES * newPartitions(group, terms.subscription());
+        }
+        return memory.claimTransient(group.id(), more, changes);
+    }
+
+    /// The partitions of subscribed topics that the group does not assign yet.
+    private long newPartitions(Group group, Subscription subscription) {
+        return topics.of(subscription).stream()
+                .filter(topic -> group.heir(new TopicPartition(topic, 0)).isEmpty())
+                .flatMap(topic -> topics.topics().topic(topic).stream())
+                .mapToLong(Topics.Topic::partitions)
+                .sum();
+    }
+}

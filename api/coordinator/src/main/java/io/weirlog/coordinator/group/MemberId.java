@@ -1,0 +1,26 @@
+package io.weirlog.coordinator.group;
+
+import java.util.UUID;
+
+/// Names one member of a group, for one life of its process.
+public record MemberId(String value) implements Comparable<MemberId> {
+    private static final int NAME_CHARS_MAX = 200;
+
+    /// An id that no other member has, whatever both are called.
+    ///
+    /// @param name for people who look at the group; shortened if it is long
+    /// @param random drawn for this member
+    public static MemberId drawn(String name, UUID random) {
+        return new MemberId(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)) + "-" + random);
+    }
+
+    @Override
+    public int compareTo(MemberId that) {
+        return value.compareTo(that.value);
+    }
+
+    @Override
+    public String toString() {
+        return value;
+    }
+}

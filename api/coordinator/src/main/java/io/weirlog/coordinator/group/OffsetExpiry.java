@@ -1,0 +1,119 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Moment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/// Removes offsets that nobody has needed for long, offsets of topics that are gone, and groups that have nothing left.
+///
+/// Time here is the wall clock's, since it goes on while no coordinator runs. When that clock steps, or a
+/// coordinator has just begun, nothing expires for a while.
+final class OffsetExpiry {
+    private final GroupConfig config;
+    private final GroupStore store;
+    private final SubscribedTopics topics;
+    private final ClassicGroups classic;
+    private final TransactionalOffsets transactional;
+    private final Rules rules;
+    private final NavigableSet<GroupId> toCheck = new TreeSet<>();
+    private long nextCheckMillis;
+    private long calmUntilMillis;
+    private long wallAheadMillis;
+
+    OffsetExpiry(
+            GroupConfig config,
+            GroupStore store,
+            SubscribedTopics topics,
+            ClassicGroups classic,
+            TransactionalOffsets transactional,
+            Rules rules) {
+        this.config = config;
+        this.store = store;
+        this.topics = topics;
+        this.classic = classic;
+        this.transactional = transactional;
+        this.rules = rules;
+    }
+
+    void begin(Moment now) {
+        nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
+        calmUntilMillis = now.monotonicMillis();
+        wallAheadMillis = now.wallMillis() - now.monotonicMillis();
+    }
+
+    long nextMillis(long nowMillis) {
+        return toCheck.isEmpty() ? nextCheckMillis : nowMillis;
+    }
+
+    void tick(Changes changes) {
+        var now = changes.now();
+        watchClock(now);
+        if (now.monotonicMillis() >= nextCheckMillis) {
+            nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
+            if (now.monotonicMillis() >= calmUntilMillis) {
+                toCheck.addAll(store.groups().keySet());
+                transactional.forgetOld(changes);
+            }
+        }
+        while (!toCheck.isEmpty() && !changes.isLarge()) {
+            store.group(toCheck.removeFirst()).ifPresent(group -> expire(group, changes));
+        }
+    }
+
+    private void watchClock(Moment now) {
+        var ahead = now.wallMillis() - now.monotonicMillis();
+        if (Math.abs(ahead - wallAheadMillis) >= GroupConfig.CLOCK_STEP_MILLIS) {
+            calmUntilMillis = now.monotonicMillis() + GroupConfig.EXPIRY_CALM_MILLIS;
+            toCheck.clear();
+        }
+        wallAheadMillis = ahead;
+    }
+
+    /// Offsets of topics that were deleted go at once.
+    void forgetVanished(Group group, Changes changes) {
+        for (var partition : List.copyOf(group.offsets().keySet())) {
+            if (topics.topics().topic(partition.topicId()).isEmpty()) {
+                changes.put(new GroupRecord.OffsetRemoved(group.id(), partition));
+                changes.endPart();
+            }
+        }
+        for (var producer : List.copyOf(group.pending().keySet())) {
+            for (var partition : List.copyOf(group.pending(producer).keySet())) {
+                if (topics.topics().topic(partition.topicId()).isEmpty()) {
+                    changes.put(new GroupRecord.PendingRemoved(group.id(), producer, partition));
+                    changes.endPart();
+                }
+            }
+        }
+    }
+
+    private void expire(Group group, Changes changes) {
+        // A transaction that is about to end may need them.
+        if (!rules.mayExpire(group, classic.isLiving(group.id()))
+                || !group.pending().isEmpty()) {
+            return;
+        }
+        var now = changes.now().wallMillis();
+        var expired = new ArrayList<TopicPartition>();
+        group.offsets().forEach((partition, offset) -> {
+            var unusedSince = Math.max(
+                    offset.commitMillis(), group.meta().emptySinceMillis().orElse(0));
+            if (now - unusedSince >= config.offsetsRetentionMillis()) {
+                expired.add(partition);
+            }
+        });
+        for (var partition : expired) {
+            changes.put(new GroupRecord.OffsetRemoved(group.id(), partition));
+            changes.endPart();
+        }
+        var emptySince = group.meta().emptySinceMillis();
+        var longBlank = emptySince.isEmpty() || now - emptySince.getAsLong() >= config.blankGroupMillis();
+        if (group.offsets().isEmpty() && group.members().isEmpty() && longBlank) {
+            changes.put(new GroupRecord.GroupRemoved(group.id()));
+            changes.endPart();
+        }
+    }
+}

@@ -1,0 +1,339 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/// Committed offsets: storing and reading them.
+final class Offsets {
+    private final GroupMemory memory;
+    private final GroupStore store;
+    private final SubscribedTopics topics;
+    private final HeartbeatTracker watch;
+    private final ClassicGroups classic;
+    private final TransactionalOffsets transactional;
+    private final Rules rules;
+
+    Offsets(
+            GroupMemory memory,
+            GroupStore store,
+            SubscribedTopics topics,
+            HeartbeatTracker watch,
+            ClassicGroups classic,
+            TransactionalOffsets transactional,
+            Rules rules) {
+        this.memory = memory;
+        this.store = store;
+        this.topics = topics;
+        this.watch = watch;
+        this.classic = classic;
+        this.transactional = transactional;
+        this.rules = rules;
+    }
+
+    GroupReply commit(GroupRequest.CommitOffsets commit, Changes changes) {
+        var id = commit.group();
+        var refused = commit.transaction()
+                .flatMap(transactional::ended)
+                .or(() -> commit.by().isPresent()
+                        ? watch.stranger(id, commit.by().get())
+                        : notEmpty(id, "commit as a member of it"));
+        var stored = commit.offsets().stream()
+                .filter(offset -> isStored(id, offset, commit.request())
+                        || isPending(id, offset, commit.request(), commit.transaction()))
+                .map(GroupRequest.OffsetCommit::partition)
+                .collect(Collectors.toSet());
+        if (refused.isPresent() && stored.isEmpty()) {
+            return refused.get();
+        }
+        var results = new ArrayList<Optional<GroupReply.Refused>>();
+        for (var offset : commit.offsets()) {
+            // What was stored is, whoever is a member now.
+            var problem = stored.contains(offset.partition())
+                    ? Optional.<GroupReply.Refused>empty()
+                    : refused.or(() -> problem(id, commit.by(), offset, changes.caller()))
+                            .or(() -> claim(id, offset, commit.transaction(), changes));
+            results.add(problem);
+            if (problem.isEmpty() && !stored.contains(offset.partition())) {
+                put(id, offset, commit.request(), commit.transaction(), changes);
+                changes.endPart();
+            }
+        }
+        return new GroupReply.PartitionResults(results);
+    }
+
+    /// By Kafka's rules: a member may commit for every partition, as far as it likes.
+    GroupReply commit(ClassicRequest.Commit commit, Changes changes) {
+        var id = commit.group();
+        // G3: in a group with members an id without a generation is a member that was fenced, not a tool.
+        var by = commit.by().filter(member -> member.generation() >= 0 || classic.isLiving(id));
+        var refused = commit.transaction()
+                .flatMap(transactional::ended)
+                .<GroupReply>map(ended -> ended)
+                .or(() -> by.isPresent()
+                        ? classic.commitRefusal(
+                                by.get(), id, commit.transaction().isPresent(), changes)
+                        : refusalOfNobody(commit));
+        if (refused.isPresent()) {
+            return refused.get();
+        }
+        var results = new ArrayList<Optional<GroupReply.Refused>>();
+        for (var offset : commit.offsets()) {
+            var problem = problem(id, Optional.empty(), offset, changes.caller())
+                    .or(() -> claim(id, offset, commit.transaction(), changes));
+            results.add(problem);
+            if (problem.isEmpty()) {
+                put(id, offset, Optional.empty(), commit.transaction(), changes);
+                changes.endPart();
+            }
+        }
+        return new GroupReply.PartitionResults(results);
+    }
+
+    private Optional<GroupReply> refusalOfNobody(ClassicRequest.Commit commit) {
+        var id = commit.group();
+        var hasOthers =
+                store.group(id).filter(group -> !group.members().isEmpty()).isPresent();
+        var stranger = commit.transaction().isPresent() && !hasOthers
+                ? Optional.<GroupReply.Refused>empty()
+                : classic.unsure(id).or(() -> notEmpty(id, "").map(_ -> ClassicRefusals.onlyMembers(id)));
+        return stranger.map(problem -> problem);
+    }
+
+    GroupReply set(GroupRequest.SetOffsets set, Changes changes) {
+        var id = set.group();
+        var isDone = store.group(id)
+                .filter(group -> rules.isDone(group.meta(), set.request()))
+                .isPresent();
+        var refused =
+                notEmpty(id, "stop its members first").or(() -> transactional.unstable(id, partitions(set.offsets())));
+        if (refused.isPresent() && !isDone) {
+            return refused.get();
+        }
+        // All in one batch, with the request's id, or else a repetition could not tell what was done. Notes may be
+        // too much for one.
+        var isSmall = set.offsets().stream()
+                        .mapToLong(offset -> RequestChecks.bytes(offset.note()))
+                        .sum()
+                <= GroupConfig.NOTES_TOGETHER_BYTES_MAX;
+        var results = new ArrayList<GroupReply.OffsetSet>();
+        for (var offset : set.offsets()) {
+            results.add(
+                    isDone || isStored(id, offset, set.request())
+                            ? done(id, offset, set.request(), changes.caller())
+                            : set(set, offset, changes));
+            if (!isSmall) {
+                changes.endPart();
+            }
+        }
+        if (!set.validateOnly() && !isDone) {
+            store.group(id)
+                    .flatMap(group -> set.request().map(group.meta()::after))
+                    .ifPresent(meta -> changes.put(new GroupRecord.GroupChanged(id, meta)));
+        }
+        return new GroupReply.OffsetsSet(results);
+    }
+
+    private GroupReply.OffsetSet set(GroupRequest.SetOffsets set, GroupRequest.OffsetCommit offset, Changes changes) {
+        var id = set.group();
+        var previous = committed(id, offset.partition())
+                .map(known -> OptionalLong.of(known.nextOffset()))
+                .orElseGet(OptionalLong::empty);
+        var problem = problem(id, Optional.empty(), offset, changes.caller())
+                .or(() -> set.validateOnly() ? Optional.empty() : claim(id, offset, Optional.empty(), changes));
+        if (problem.isPresent()) {
+            return new GroupReply.OffsetSet(previous, OptionalLong.empty(), problem);
+        }
+        if (!set.validateOnly()) {
+            put(id, committed(offset, set.request(), previous, changes), offset.partition(), changes);
+        }
+        return new GroupReply.OffsetSet(previous, OptionalLong.of(offset.nextOffset()), Optional.empty());
+    }
+
+    /// What a request that was done before has come to.
+    private GroupReply.OffsetSet done(
+            GroupId id, GroupRequest.OffsetCommit offset, Optional<UUID> request, Caller caller) {
+        var known = committed(id, offset.partition());
+        var now = known.map(one -> OptionalLong.of(one.nextOffset())).orElseGet(OptionalLong::empty);
+        if (isStored(id, offset, request)) {
+            return new GroupReply.OffsetSet(known.orElseThrow().previous(), now, Optional.empty());
+        }
+        // It was refused then, or another one has replaced or removed the offset since.
+        var problem = problem(id, Optional.empty(), offset, caller)
+                .or(() -> known.isPresent()
+                        ? Optional.empty()
+                        : Optional.of(RequestChecks.invalid(
+                                "the request was done before, and partition %s has no offset now: send it under another id"
+                                        .formatted(topics.topics().text(offset.partition())))));
+        return problem.isPresent()
+                ? new GroupReply.OffsetSet(now, OptionalLong.empty(), problem)
+                : new GroupReply.OffsetSet(OptionalLong.empty(), now, Optional.empty());
+    }
+
+    private Optional<CommittedOffset> committed(GroupId id, TopicPartition partition) {
+        return store.group(id)
+                .flatMap(group -> Optional.ofNullable(group.offsets().get(partition)));
+    }
+
+    private boolean isStored(GroupId id, GroupRequest.OffsetCommit offset, Optional<UUID> request) {
+        return committed(id, offset.partition())
+                .filter(known -> rules.isStoredBy(known, request))
+                .isPresent();
+    }
+
+    /// As [#isStored], for an offset that waits for the end of its transaction.
+    private boolean isPending(
+            GroupId id,
+            GroupRequest.OffsetCommit offset,
+            Optional<UUID> request,
+            Optional<GroupRequest.Transaction> transaction) {
+        return transaction
+                .flatMap(one -> transactional.pending(id, offset.partition(), one))
+                .filter(pending -> rules.isStoredBy(pending, request))
+                .isPresent();
+    }
+
+    private static List<TopicPartition> partitions(List<GroupRequest.OffsetCommit> offsets) {
+        return offsets.stream().map(GroupRequest.OffsetCommit::partition).toList();
+    }
+
+    private void put(
+            GroupId id,
+            GroupRequest.OffsetCommit offset,
+            Optional<UUID> request,
+            Optional<GroupRequest.Transaction> transaction,
+            Changes changes) {
+        var committed = committed(offset, request, OptionalLong.empty(), changes);
+        if (transaction.isEmpty()) {
+            put(id, committed, offset.partition(), changes);
+            return;
+        }
+        makeGroup(id, changes);
+        transactional.put(id, offset.partition(), transaction.get(), committed, changes);
+    }
+
+    private void put(GroupId id, CommittedOffset committed, TopicPartition partition, Changes changes) {
+        makeGroup(id, changes);
+        changes.put(new GroupRecord.OffsetCommitted(id, partition, committed));
+        transactional.outdate(id, partition, Long.MAX_VALUE, changes);
+    }
+
+    private void makeGroup(GroupId id, Changes changes) {
+        if (store.group(id).isEmpty()) {
+            changes.put(new GroupRecord.GroupChanged(
+                    id, GroupMeta.of(changes.caller().user())));
+        }
+    }
+
+    private CommittedOffset committed(
+            GroupRequest.OffsetCommit offset, Optional<UUID> request, OptionalLong previous, Changes changes) {
+        return new CommittedOffset(
+                offset.nextOffset(),
+                offset.leaderEpoch(),
+                offset.note(),
+                changes.now().wallMillis(),
+                topics.topics().metadataIndex(),
+                request,
+                previous);
+    }
+
+    private Optional<GroupReply.Refused> problem(
+            GroupId id, Optional<GroupRequest.MemberRef> by, GroupRequest.OffsetCommit offset, Caller caller) {
+        var partition = offset.partition();
+        if (offset.nextOffset() < 0 && !caller.mayCommitNegative()) {
+            return Optional.of(RequestChecks.invalid("offset %d is negative".formatted(offset.nextOffset())));
+        }
+        if (RequestChecks.bytes(offset.note()) > GroupConfig.NOTE_BYTES_MAX) {
+            return Optional.of(RequestChecks.refused(
+                    GroupError.NOTE_TOO_LONG,
+                    "a note has at most %d bytes: shorten it".formatted(GroupConfig.NOTE_BYTES_MAX)));
+        }
+        var topic = topics.topics().topic(partition.topicId());
+        if (topic.isEmpty() || partition.partition() >= topic.get().partitions()) {
+            return Optional.of(RequestChecks.refused(
+                    GroupError.UNKNOWN_PARTITION,
+                    "there is no partition %s: check topic and number"
+                            .formatted(topics.topics().text(partition))));
+        }
+        var group = store.group(id);
+        var known = group.map(Group::offsets).orElseGet(TreeMap::new);
+        var pending = group.map(Group::pendingCount).orElse(0);
+        if (known.size() + pending >= GroupConfig.OFFSETS_PER_GROUP_MAX && !known.containsKey(partition)) {
+            return Optional.of(RequestChecks.limit("committed offsets of a group", GroupConfig.OFFSETS_PER_GROUP_MAX));
+        }
+        if (by.isPresent() && !owns(group, by.get(), partition)) {
+            return Optional.of(RequestChecks.refused(
+                    GroupError.PARTITION_NOT_OWNED,
+                    "partition %s is not, or no longer, the member's as it was in epoch %d: whoever has it commits"
+                            .formatted(topics.topics().text(partition), by.get().epoch())));
+        }
+        return Optional.empty();
+    }
+
+    private boolean owns(Optional<Group> group, GroupRequest.MemberRef by, TopicPartition partition) {
+        return group.flatMap(known -> known.current(by.member()))
+                .filter(current -> rules.mayCommit(current, partition, by.epoch()))
+                .isPresent();
+    }
+
+    GroupReply fetch(GroupRequest.FetchOffsets fetch) {
+        var refused = fetch.by().flatMap(ref -> watch.stranger(fetch.group(), ref));
+        if (refused.isPresent()) {
+            return refused.get();
+        }
+        var unstable = fetch.stable()
+                ? fetch.partitions()
+                        .map(wanted -> transactional.unstable(fetch.group(), wanted))
+                        .orElseGet(() -> transactional.unstable(fetch.group(), _ -> true))
+                : Optional.<GroupReply.Refused>empty();
+        if (unstable.isPresent()) {
+            return unstable.get();
+        }
+        var known = store.group(fetch.group()).map(Group::offsets).orElseGet(TreeMap::new);
+        NavigableMap<TopicPartition, CommittedOffset> found = new TreeMap<>(known);
+        fetch.partitions().ifPresent(wanted -> found.keySet().retainAll(new TreeSet<>(wanted)));
+        return new GroupReply.Offsets(found);
+    }
+
+    static GroupReply.Refused unknownGroup(GroupId id) {
+        return RequestChecks.refused(GroupError.UNKNOWN_GROUP, "there is no group '%s': check its name".formatted(id));
+    }
+
+    /// Refuses what needs a group without members.
+    Optional<GroupReply.Refused> notEmpty(GroupId id, String advice) {
+        var members = store.group(id).map(group -> group.members().size()).orElse(0) + classic.members(id);
+        return members == 0
+                ? classic.unsure(id)
+                : Optional.of(RequestChecks.refused(
+                        GroupError.GROUP_NOT_EMPTY, "group '%s' has %d members: %s".formatted(id, members, advice)));
+    }
+
+    /// Makes room for the offset. One that replaces an offset with as long a note needs none.
+    private Optional<GroupReply.Refused> claim(
+            GroupId id,
+            GroupRequest.OffsetCommit offset,
+            Optional<GroupRequest.Transaction> transaction,
+            Changes changes) {
+        var former = transaction.isPresent()
+                ? transactional.pending(id, offset.partition(), transaction.get())
+                : committed(id, offset.partition());
+        ToLongFunction<String> bytes =
+                note -> transaction.isPresent() ? Footprints.pending(id, note) : Footprints.offset(id, note);
+        long formerBytes = former.map(known -> bytes.applyAsLong(known.note())).orElse(0L);
+        long moreBytes = bytes.applyAsLong(offset.note()) - formerBytes;
+        var replaces = committed(id, offset.partition())
+                .filter(known -> bytes.applyAsLong(offset.note()) <= bytes.applyAsLong(known.note()))
+                .isPresent();
+        return transaction.isPresent() && replaces
+                ? memory.claimTransient(id, moreBytes, changes)
+                : memory.claim(id, moreBytes, changes);
+    }
+}

@@ -1,0 +1,187 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Moment;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Decides who should own what, and brings members there step by step.
+///
+/// A partition on its way from one member to another goes through these states; each arrow is one record batch:
+///
+/// ```
+/// assigned to a --target changes--> revoking from a --a acknowledges, or is fenced--> nobody's --> assigned to b
+///               <--changes back----
+/// ```
+///
+/// The last arrow is of the same batch as the one before, unless b is not there yet.
+///
+/// A large group rests after its partitions were shared out. Who joins meanwhile is a member with nothing, and what
+/// those who go have had is nobody's, until the group has its turn in the [RegroupQueue].
+final class Rebalance {
+    private final SubscribedTopics topics;
+    private final RegroupQueue queue;
+    private final Rules rules;
+
+    Rebalance(SubscribedTopics topics, RegroupQueue queue, Rules rules) {
+        this.topics = topics;
+        this.queue = queue;
+        this.rules = rules;
+    }
+
+    /// After members, subscriptions or topics have changed.
+    void regroup(Group group, Changes changes) {
+        regroup(group, group.meta().epoch(), false, changes);
+    }
+
+    /// After members joined or went.
+    ///
+    /// @param formerMemberEpoch the highest epoch of those that went, 0 if none did
+    void membersChanged(Group group, int formerMemberEpoch, Changes changes) {
+        regroup(group, rules.nextGroupEpoch(group.meta().epoch(), formerMemberEpoch), true, changes);
+    }
+
+    private void regroup(Group group, int epoch, boolean membersChanged, Changes changes) {
+        if (queue.isResting(group.id(), changes.now().monotonicMillis())
+                && !group.members().isEmpty()) {
+            postpone(group, epoch, changes);
+        } else {
+            shareOut(group, epoch, membersChanged, changes);
+        }
+    }
+
+    /// Keeps what must hold at any time: the group's epoch rises with each change of its members (G3), and each of
+    /// these has a target (G5).
+    private void postpone(Group group, int epoch, Changes changes) {
+        var meta = group.meta();
+        if (epoch != meta.epoch() || meta.emptySinceMillis().isPresent()) {
+            putMeta(group, epoch, OptionalLong.empty(), meta.assignor(), changes);
+        }
+        for (var member : group.members().keySet()) {
+            if (!group.targets().containsKey(member)) {
+                changes.put(new GroupRecord.TargetChanged(group.id(), member, Collections.emptyNavigableSet()));
+            }
+        }
+        queue.add(group.id(), changes.now().monotonicMillis());
+    }
+
+    private void putMeta(
+            Group group, int epoch, OptionalLong emptySinceMillis, AssignorKind assignor, Changes changes) {
+        var index = topics.topics().metadataIndex();
+        var meta =
+                group.hasMeta() ? group.meta() : GroupMeta.of(changes.caller().user());
+        changes.put(new GroupRecord.GroupChanged(group.id(), meta.inEpoch(epoch, emptySinceMillis, assignor, index)));
+    }
+
+    private void shareOut(Group group, int epoch, boolean membersChanged, Changes changes) {
+        var meta = group.meta();
+        var assignor = mostWanted(group);
+        var input = input(group);
+        var targets = Assignor.assign(assignor, input);
+        var newTargets = !targets.equals(group.targets());
+        var emptySince = emptySince(group, membersChanged, changes.now());
+        var newEpoch = newTargets && !membersChanged ? Math.incrementExact(epoch) : epoch;
+        if (newTargets
+                || newEpoch != meta.epoch()
+                || assignor != meta.assignor()
+                || !emptySince.equals(meta.emptySinceMillis())) {
+            putMeta(group, newEpoch, emptySince, assignor, changes);
+        }
+        targets.forEach((member, target) -> {
+            if (!group.targets().containsKey(member) || !group.target(member).equals(target)) {
+                changes.put(new GroupRecord.TargetChanged(group.id(), member, target));
+            }
+        });
+        group.members().keySet().forEach(member -> reconcile(group, member, changes));
+        var partitions =
+                input.partitions().values().stream().mapToInt(Integer::intValue).sum();
+        queue.done(
+                group.id(),
+                changes.now().monotonicMillis(),
+                rules.restMillis(group.members().size(), partitions));
+    }
+
+    /// Gives partitions that a member has let go of to those who should have them.
+    void handOver(Group group, Collection<TopicPartition> free, Changes changes) {
+        var heirs = new TreeSet<MemberId>();
+        free.forEach(partition -> group.heir(partition).ifPresent(heirs::add));
+        heirs.forEach(member -> reconcile(group, member, changes));
+    }
+
+    /// Takes from the member what it should not have, and gives it what it should have and nobody has.
+    private void reconcile(Group group, MemberId member, Changes changes) {
+        group.current(member).ifPresent(current -> {
+            var next = next(group, current, group.target(member));
+            if (!next.equals(current)) {
+                changes.put(new GroupRecord.CurrentChanged(group.id(), member, next));
+            }
+        });
+    }
+
+    private CurrentAssignment next(Group group, CurrentAssignment current, NavigableSet<TopicPartition> target) {
+        var nextEpoch = Math.incrementExact(current.epoch());
+        var assigned = new TreeMap<TopicPartition, Integer>();
+        var revokedBefore = new TreeMap<TopicPartition, Integer>();
+        var revokedNow = new TreeMap<TopicPartition, Integer>();
+        current.assigned()
+                .forEach((partition, since) ->
+                        (target.contains(partition) ? assigned : revokedNow).put(partition, since));
+        // What comes back before it was acknowledged has been the member's all the time.
+        current.revoking()
+                .forEach((partition, since) ->
+                        (target.contains(partition) ? assigned : revokedBefore).put(partition, since));
+        for (var partition : target) {
+            if (group.owner(partition).isEmpty()) {
+                assigned.put(partition, nextEpoch);
+            }
+        }
+        if (assigned.equals(current.assigned()) && revokedNow.isEmpty()) {
+            return current;
+        }
+        return new CurrentAssignment(
+                nextEpoch, current.joinEpoch(), assigned, rules.stillRevoking(revokedBefore, revokedNow));
+    }
+
+    private Assignor.Input input(Group group) {
+        var members = new ArrayList<Assignor.Member>();
+        NavigableMap<TopicId, Integer> partitions = new TreeMap<>();
+        group.members().forEach((member, terms) -> {
+            var subscribed = topics.of(terms.subscription());
+            var name = terms.instance().map(InstanceId::value).orElse(member.value());
+            members.add(new Assignor.Member(member, name, subscribed, group.target(member)));
+            for (var topic : subscribed) {
+                topics.topics().topic(topic).ifPresent(found -> partitions.put(topic, found.partitions()));
+            }
+        });
+        return new Assignor.Input(members, partitions);
+    }
+
+    /// What most members ask for; of several the first. A group without members keeps what it had.
+    private static AssignorKind mostWanted(Group group) {
+        if (group.members().isEmpty()) {
+            return group.meta().assignor();
+        }
+        var votes = new EnumMap<AssignorKind, Integer>(AssignorKind.class);
+        group.members().values().forEach(terms -> votes.merge(terms.assignor(), 1, Integer::sum));
+        var wanted = AssignorKind.STICKY;
+        for (var kind : AssignorKind.values()) {
+            wanted = votes.getOrDefault(kind, 0) > votes.getOrDefault(wanted, 0) ? kind : wanted;
+        }
+        return wanted;
+    }
+
+    private static OptionalLong emptySince(Group group, boolean membersChanged, Moment now) {
+        if (!group.members().isEmpty()) {
+            return OptionalLong.empty();
+        }
+        return membersChanged ? OptionalLong.of(now.wallMillis()) : group.meta().emptySinceMillis();
+    }
+}

@@ -1,0 +1,78 @@
+package io.weirlog.coordinator.group;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+
+/// The groups whose partitions are to be shared out anew, and when: large ones rest in between, so that many
+/// members who come together are given their partitions together.
+final class RegroupQueue {
+    private final NavigableSet<Due> queue = new TreeSet<>();
+    private final Map<GroupId, Due> queued = new HashMap<>();
+    /// Until when groups rest.
+    private final Map<GroupId, Long> restUntilMillis = new HashMap<>();
+
+    private record Due(long atMillis, GroupId group) implements Comparable<Due> {
+        private static final Comparator<Due> ORDER =
+                Comparator.comparingLong(Due::atMillis).thenComparing(Due::group);
+
+        @Override
+        public int compareTo(Due that) {
+            return ORDER.compare(this, that);
+        }
+    }
+
+    boolean isResting(GroupId group, long nowMillis) {
+        return restUntilMillis.getOrDefault(group, nowMillis) > nowMillis;
+    }
+
+    boolean contains(GroupId group) {
+        return queued.containsKey(group);
+    }
+
+    /// The group's turn comes once it has rested.
+    void add(GroupId group, long nowMillis) {
+        if (!contains(group)) {
+            var due = new Due(Math.max(nowMillis, restUntilMillis.getOrDefault(group, nowMillis)), group);
+            queued.put(group, due);
+            queue.add(due);
+        }
+    }
+
+    /// The next group whose turn has come.
+    Optional<GroupId> poll(long nowMillis) {
+        if (queue.isEmpty() || queue.first().atMillis() > nowMillis) {
+            return Optional.empty();
+        }
+        var group = queue.first().group();
+        remove(group);
+        return Optional.of(group);
+    }
+
+    OptionalLong nextMillis() {
+        return queue.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(queue.first().atMillis());
+    }
+
+    /// The group has been shared out now, and rests for so long.
+    void done(GroupId group, long nowMillis, long restMillis) {
+        remove(group);
+        restUntilMillis.remove(group);
+        restUntilMillis.values().removeIf(until -> until <= nowMillis);
+        if (restMillis > 0) {
+            restUntilMillis.put(group, nowMillis + restMillis);
+        }
+    }
+
+    private void remove(GroupId group) {
+        var due = queued.remove(group);
+        if (due != null) {
+            queue.remove(due);
+        }
+    }
+}

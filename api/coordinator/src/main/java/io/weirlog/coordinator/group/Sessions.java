@@ -1,0 +1,41 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.coordinator.Timetable;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/// The sessions of all members, and who is due next.
+final class Sessions {
+    private final NavigableMap<MemberKey, Session> sessions = new TreeMap<>();
+    private final Timetable<MemberKey> deadlines = new Timetable<>();
+
+    Optional<Session> get(MemberKey member) {
+        return Optional.ofNullable(sessions.get(member));
+    }
+
+    Session getOrBegin(MemberKey member, long nowMillis) {
+        return sessions.computeIfAbsent(member, _ -> new Session(nowMillis));
+    }
+
+    void end(MemberKey member) {
+        sessions.remove(member);
+        deadlines.remove(member);
+    }
+
+    /// To be called whenever something in the member's session has changed.
+    void schedule(MemberKey member, MemberMetadata terms) {
+        get(member).ifPresent(session -> deadlines.set(member, session.dueAtMillis(terms)));
+    }
+
+    OptionalLong nextMillis() {
+        return deadlines.nextMillis();
+    }
+
+    /// Members that are due by now, the longest first.
+    List<MemberKey> due(long nowMillis) {
+        return deadlines.due(nowMillis);
+    }
+}

@@ -1,0 +1,68 @@
+package io.weirlog.coordinator.group;
+
+import io.weirlog.common.TopicId;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/// Finds the topics that members subscribe to.
+final class SubscribedTopics {
+    /// Topics of the cluster itself: a pattern does not match them, their name does.
+    private static final String INTERNAL_PREFIX = "__";
+
+    /// No user is charged for the cache, and it outlives the members.
+    private static final long FOUND_BYTES_MAX = 512 << 10;
+
+    private static final long ENTRY_BYTES = 600;
+    private static final long TOPIC_BYTES = 40;
+
+    private Topics topics = Topics.NONE;
+    /// What each subscription finds in `topics`: members of a group mostly have the same.
+    private final Map<Subscription, NavigableSet<TopicId>> found = new HashMap<>();
+
+    private long foundBytes;
+
+    Topics topics() {
+        return topics;
+    }
+
+    void changed(Topics now) {
+        topics = now;
+        found.clear();
+        foundBytes = 0;
+    }
+
+    NavigableSet<TopicId> of(Subscription subscription) {
+        var known = found.get(subscription);
+        if (known != null) {
+            return known;
+        }
+        var subscribed = find(subscription);
+        long bytes = ENTRY_BYTES + Footprints.names(subscription.topics()) + subscribed.size() * TOPIC_BYTES;
+        if (foundBytes + bytes > FOUND_BYTES_MAX) {
+            found.clear();
+            foundBytes = 0;
+        }
+        found.put(subscription, subscribed);
+        foundBytes += bytes;
+        return subscribed;
+    }
+
+    private NavigableSet<TopicId> find(Subscription subscription) {
+        var subscribed = new TreeSet<TopicId>();
+        for (var name : subscription.topics()) {
+            topics.topic(name).ifPresent(topic -> subscribed.add(topic.id()));
+        }
+        subscription
+                .pattern()
+                .map(TopicPattern::compile)
+                .ifPresent(pattern -> topics.byName().forEach((name, topic) -> {
+                    if (!name.startsWith(INTERNAL_PREFIX) && pattern.matches(name)) {
+                        subscribed.add(topic.id());
+                    }
+                }));
+        return Collections.unmodifiableNavigableSet(subscribed);
+    }
+}

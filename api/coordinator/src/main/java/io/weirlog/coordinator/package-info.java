@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.coordinator;
+
+import org.jspecify.annotations.NullMarked;

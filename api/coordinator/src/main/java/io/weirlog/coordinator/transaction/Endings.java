@@ -1,0 +1,122 @@
+package io.weirlog.coordinator.transaction;
+
+import io.weirlog.common.Invariant;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.RequestNumber;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Hands each transaction that ends to whoever writes its markers: once in the life of a coordinator, and once again by
+/// the next one if they are not all written then.
+final class Endings {
+    /// Writes that may wait for the marker of one partition before new ones to it are refused.
+    static final int OVERDUE_WRITES_MAX = 8;
+    /// With so many in all partitions together, one is enough.
+    static final int OVERDUE_WRITES_TOGETHER_MAX = 64;
+
+    private final TransactionStore store;
+    private final Transitions transitions;
+    private final NavigableMap<TransactionalId, EndedTransaction> known = new TreeMap<>();
+    private final NavigableSet<TransactionalId> toHandOut = new TreeSet<>();
+    private Optional<RequestNumber> taker = Optional.empty();
+    /// The partitions that lack a marker after several attempts. Both maps are for lookups only.
+    private final Map<TransactionalId, NavigableSet<TopicPartition>> overdue = new HashMap<>();
+    private final Map<TopicPartition, Integer> overdueWrites = new HashMap<>();
+    private int overdueWritesTogether;
+
+    Endings(TransactionStore store, Transitions transitions) {
+        this.store = store;
+        this.transitions = transitions;
+    }
+
+    void changed(TransactionalId id, Optional<TransactionState> state) {
+        var end = state.filter(one -> one.phase() instanceof Phase.Ending).flatMap(TransactionState::last);
+        if (end.isEmpty()) {
+            known.remove(id);
+            toHandOut.remove(id);
+            count(id, overdue.remove(id), -1);
+        } else if (!end.get().equals(known.put(id, end.get()))) {
+            toHandOut.add(id);
+            count(id, overdue.remove(id), -1);
+        }
+    }
+
+    /// Who asked before is answered with nothing.
+    void take(RequestNumber number, Changes changes) {
+        taker.ifPresent(former -> changes.answer(former, new TransactionReply.Endings(List.of())));
+        taker = Optional.of(number);
+    }
+
+    void handOut(Changes changes) {
+        if (taker.isEmpty() || toHandOut.isEmpty()) {
+            return;
+        }
+        List<TransactionReply.Ending> endings = new ArrayList<>();
+        for (var id : toHandOut) {
+            Invariant.check(
+                    store.existing(id).phase() instanceof Phase.Ending, "P4: transaction of %s is not ending", id);
+            endings.add(new TransactionReply.Ending(
+                    id,
+                    store.existing(id).last().orElseThrow(),
+                    ((Phase.Ending) store.existing(id).phase()).partitions()));
+        }
+        toHandOut.clear();
+        changes.answer(taker.get(), new TransactionReply.Endings(endings));
+        taker = Optional.empty();
+    }
+
+    /// All of the transaction's partitions have its marker, or are gone.
+    TransactionReply written(TransactionRequest.MarkersWritten written, Changes changes) {
+        if (written.end().equals(known.get(written.id()))) {
+            var state = store.existing(written.id());
+            changes.put(written.id(), state.in(new Phase.Idle(), changes.now().wallMillis()));
+        }
+        return new TransactionReply.Done();
+    }
+
+    TransactionReply overdue(TransactionRequest.MarkersOverdue report) {
+        var id = report.id();
+        if (report.end().equals(known.get(id)) && !report.partitions().isEmpty()) {
+            count(id, overdue.put(id, report.partitions()), -1);
+            count(id, report.partitions(), 1);
+        }
+        return new TransactionReply.Done();
+    }
+
+    private void count(TransactionalId id, @Nullable NavigableSet<TopicPartition> partitions, int change) {
+        if (partitions != null && id.isWriter()) {
+            overdueWritesTogether += change;
+            partitions.forEach(one -> overdueWrites.merge(one, change, (a, b) -> a + b == 0 ? null : a + b));
+        }
+    }
+
+    /// Refuses a Write to a partition that takes no markers. Each such Write would keep its producer until the
+    /// partition is back, and together they would leave none for Writes to other partitions.
+    Optional<TransactionReply> refusal(NavigableSet<TopicPartition> partitions) {
+        var max = overdueWritesTogether >= OVERDUE_WRITES_TOGETHER_MAX ? 1 : OVERDUE_WRITES_MAX;
+        return partitions.stream()
+                .filter(one -> overdueWrites.getOrDefault(one, 0) >= max)
+                .findFirst()
+                .map(one -> TransactionRefusals.refused(
+                        TransactionError.BUSY,
+                        "earlier Writes have yet to end in %s: see 'weirlog explain partition', and try again later"
+                                .formatted(transitions.name(one))));
+    }
+
+    /// Of a request that needs the end of its id's transaction: empty if it waits, or else the refusal.
+    Optional<TransactionReply> await(TransactionRequest.Patient request) {
+        if (request.waitMillis() > 0) {
+            return Optional.empty();
+        }
+        var where = Optional.ofNullable(overdue.get(request.id())).map(all -> transitions.name(all.getFirst()));
+        return Optional.of(TransactionRefusals.ending(request.id(), where));
+    }
+}

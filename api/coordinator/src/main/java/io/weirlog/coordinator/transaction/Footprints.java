@@ -1,0 +1,31 @@
+package io.weirlog.coordinator.transaction;
+
+/// Estimates the heap that state takes, with its places in all indexes. The estimates assume compressed pointers.
+final class Footprints {
+    /// A producer that carries out Writes, without its partitions.
+    static final long WRITER_BYTES = 512;
+    /// A partition of a transaction that is open or ending.
+    static final long PARTITION_BYTES = 112;
+
+    private static final long ID_BYTES = 420;
+    private static final long WRITE_BYTES = 220;
+    private static final long WRITTEN_PART_BYTES = 108;
+
+    private Footprints() {}
+
+    static long of(TransactionalId id) {
+        return ID_BYTES + 2L * id.value().length();
+    }
+
+    static long of(CommittedWrite write) {
+        return WRITE_BYTES + WRITTEN_PART_BYTES * write.records().size();
+    }
+
+    static long of(Phase phase) {
+        return switch (phase) {
+            case Phase.Idle _ -> 0;
+            case Phase.Open open -> PARTITION_BYTES * open.partitions().size();
+            case Phase.Ending ending -> PARTITION_BYTES * ending.partitions().size();
+        };
+    }
+}

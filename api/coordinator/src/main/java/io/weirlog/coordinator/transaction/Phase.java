@@ -1,0 +1,42 @@
+package io.weirlog.coordinator.transaction;
+
+import io.weirlog.common.Invariant;
+import io.weirlog.common.TopicPartition;
+import java.util.Collections;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// What a transactional id is at. `Idle` after `Ending` is what Kafka calls a complete commit or abort.
+///
+/// | From | Event | To |
+/// |---|---|---|
+/// | idle | the producer writes to a first partition | open |
+/// | open | it writes to another one | open |
+/// | open | it commits or aborts, its time is over, another instance takes over | ending |
+/// | ending | the marker is in all partitions that still exist | idle |
+public sealed interface Phase {
+    record Idle() implements Phase {}
+
+    /// @param beganMillis since 1970
+    /// @param write the request that a broker carries out for a client; empty: the producer is a client
+    record Open(long beganMillis, NavigableSet<TopicPartition> partitions, Optional<WriteKey> write) implements Phase {
+        public Open {
+            partitions = copyOf(partitions);
+        }
+    }
+
+    /// It is decided, and will be carried out whatever happens. [TransactionState#last] says how.
+    ///
+    /// @param partitions that get a marker
+    record Ending(long beganMillis, NavigableSet<TopicPartition> partitions) implements Phase {
+        public Ending {
+            partitions = copyOf(partitions);
+        }
+    }
+
+    private static NavigableSet<TopicPartition> copyOf(NavigableSet<TopicPartition> partitions) {
+        Invariant.check(!partitions.isEmpty(), "a transaction without partitions");
+        return Collections.unmodifiableNavigableSet(new TreeSet<>(partitions));
+    }
+}

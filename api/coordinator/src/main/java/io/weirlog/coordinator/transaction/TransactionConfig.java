@@ -1,0 +1,61 @@
+package io.weirlog.coordinator.transaction;
+
+/// The bounds and times of transactions.
+///
+/// The memory has a fixed part for each kind of state, so that one kind never displaces another: 6/16 for transactional
+/// ids, 5/16 for the answers to Writes, 4/16 for the partitions of transactions in progress, and 1/16 for the producers
+/// that carry out Writes.
+///
+/// @param memoryBytes the heap for one partition of `__transactions`
+/// @param writersMax the producers that carry out Writes in one such partition
+/// @param timeoutMillisMax the longest transaction timeout that a producer may ask for
+/// @param idleMillisMin an id may be forgotten to make room once it has been idle for this time, or for its timeout
+/// @param idleMillisMax how long an id is kept that nobody uses
+public record TransactionConfig(
+        long memoryBytes, int writersMax, int timeoutMillisMax, long idleMillisMin, long idleMillisMax) {
+    private static final int MEMORY_PARTS = 16;
+    private static final int WRITERS_MIN = 128;
+    private static final int WRITERS_MAX = 1_000;
+
+    /// What a producer gets that asks for nothing else.
+    public static final int TIMEOUT_MILLIS_DEFAULT = 60_000;
+
+    /// Kafka's clients make them of other names, each of up to 249 characters.
+    public static final int ID_CHARS_MAX = 1_000;
+
+    public static final int PARTITIONS_MAX = 10_000;
+
+    public static final int LISTED_IDS_MAX = 5_000;
+
+    /// How long a request waits for a transaction to end before it is refused.
+    public static final long WAIT_MILLIS_MAX = 5_000;
+
+    /// Work that no client waits for stops after so many records, and goes on with the next tick.
+    static final int RECORDS_PER_TICK = 1_000;
+
+    private static final long EXPIRY_CHECK_MILLIS_MAX = 600_000;
+
+    /// Has as many producers for Writes as the memory allows.
+    public static TransactionConfig of(long memoryBytes, int timeoutMillisMax, long idleMillisMin, long idleMillisMax) {
+        var writers = Math.clamp(memoryBytes / MEMORY_PARTS / Footprints.WRITER_BYTES, WRITERS_MIN, WRITERS_MAX);
+        return new TransactionConfig(memoryBytes, writers, timeoutMillisMax, idleMillisMin, idleMillisMax);
+    }
+
+    long idBytesMax() {
+        return memoryBytes / MEMORY_PARTS * 6;
+    }
+
+    long writeBytesMax() {
+        return memoryBytes / MEMORY_PARTS * 5;
+    }
+
+    /// The machines of a broker lend each other this part, because one large transaction may need more than its own.
+    public long partitionBytesMax() {
+        return memoryBytes / MEMORY_PARTS * 4;
+    }
+
+    /// How often to look for ids that nobody uses.
+    long expiryCheckMillis() {
+        return Math.clamp(idleMillisMax / 10, 1, EXPIRY_CHECK_MILLIS_MAX);
+    }
+}

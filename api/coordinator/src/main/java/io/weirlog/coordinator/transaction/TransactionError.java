@@ -1,0 +1,36 @@
+package io.weirlog.coordinator.transaction;
+
+/// Why a request was refused.
+public enum TransactionError {
+    /// Nothing is known of the transactional id: it was never initialised, or not used for long.
+    UNKNOWN_ID,
+    /// Another instance has taken over.
+    FENCED,
+    /// The producer has no transaction open there.
+    NOT_OPEN,
+    /// The transaction was aborted, and not by its producer.
+    ABORTED,
+    /// It was committed when it should be aborted, or the other way round.
+    ENDED_OTHERWISE,
+    /// The transaction before has yet to end everywhere.
+    ENDING,
+    /// Another request was written under the same id.
+    OTHER_REQUEST,
+    INVALID_ID,
+    INVALID_TIMEOUT,
+    INVALID_REQUEST,
+    /// The coordinator has not heard of the partition, or it is gone.
+    UNKNOWN_PARTITION,
+    /// A bound of [TransactionConfig] would be passed.
+    LIMIT_REACHED,
+    /// The user's share of the memory is used up, and nothing is safe to forget yet.
+    SHARE_FULL,
+    /// The id cannot be deleted, because its transaction is open or ending.
+    IN_PROGRESS,
+    /// There is no producer id to be had at the moment.
+    NO_PRODUCER_ID,
+    /// The machine has not been told everything yet.
+    COORDINATOR_LOADING,
+    /// The coordinator has too much to do at the moment.
+    BUSY
+}

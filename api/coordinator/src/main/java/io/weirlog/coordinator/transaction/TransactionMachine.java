@@ -1,0 +1,206 @@
+package io.weirlog.coordinator.transaction;
+
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.Timetable;
+import io.weirlog.coordinator.transaction.TransactionRequest.Patient;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// All transactional ids of one partition of `__transactions`: a pure state machine (KIP-98, with the epochs of
+/// KIP-890). [Phase] has its transition table. Whoever leads the partition replays its log into a new machine, tells it
+/// that it is `Loaded` and which partitions there are, and lets it decide from then on.
+///
+/// The state changes by records alone, the same way in a step as in a replay. Besides, the machine remembers since when
+/// transactions are open and who waits for an answer, which dies with it: the next one gives each open transaction its
+/// whole timeout again, since only a clock that never steps can tell how long one is open.
+///
+/// A machine that throws an [io.weirlog.common.InvariantViolation] contradicts itself, and must not be used further.
+public final class TransactionMachine {
+    /// How long a transaction is left open for want of a producer id.
+    private static final long RETRY_MILLIS = 100;
+
+    private final SpareProducerId spare = new SpareProducerId();
+    private final Timetable<TransactionalId> timeouts = new Timetable<>();
+    private final WaitingRequests waiting = new WaitingRequests();
+    private final TransactionStore store;
+    private final Transitions transitions;
+    private final Endings endings;
+    private final IdDescriptions descriptions;
+    private final Eviction idEviction;
+    private final Eviction writeEviction;
+    private final RequestChecks checks;
+    private final Producers producers;
+    private final Writes writes;
+    private final IdExpiry expiry;
+
+    private boolean loaded;
+    private boolean partitionsKnown;
+    /// Whether the loaded state is still larger than the memory allows.
+    private boolean trimming;
+    private long nowMillis;
+
+    /// @param partitionBudget for the partitions of transactions that are open or ending
+    public TransactionMachine(TransactionConfig config, MemoryBudget partitionBudget) {
+        store = new TransactionStore(config, partitionBudget);
+        transitions = new Transitions(store, spare);
+        endings = new Endings(store, transitions);
+        descriptions = new IdDescriptions(store);
+        idEviction = new Eviction(store.idHoldings(), "transactional ids");
+        writeEviction = new Eviction(store.writeHoldings(), "the answers to Writes");
+        checks = new RequestChecks(config);
+        producers = new Producers(idEviction, store, spare, transitions, endings);
+        writes = new Writes(config, store, spare, transitions, endings, writeEviction);
+        expiry = new IdExpiry(config, store);
+    }
+
+    /// Takes in a record of the log: all of them in order, before anything else.
+    public void replay(TransactionRecord record) {
+        store.apply(record);
+    }
+
+    /// The metadata that the coordinator needs at least: older ones are passed over, and until newer ones come every
+    /// request is refused. Empty once the machine has them.
+    public OptionalLong metadataIndexNeeded() {
+        return partitionsKnown ? OptionalLong.empty() : OptionalLong.of(store.metadataIndex());
+    }
+
+    /// Whether the machine has used up the producer id that it was given last.
+    public boolean needsProducerId() {
+        return spare.isMissing();
+    }
+
+    /// Gives it one that nobody else in the cluster has, when it needs one.
+    public void giveProducerId(long id) {
+        spare.give(id);
+    }
+
+    public TransactionResult step(TransactionEvent event) {
+        var changes = new Changes(store, event.now());
+        nowMillis = event.now().monotonicMillis();
+        switch (event) { // No default: a new event must not compile until it is handled.
+            case TransactionEvent.Loaded(var now) -> load(now, changes);
+            case TransactionEvent.TopicsChanged(var _, var partitions) -> {
+                if (partitions.metadataIndex() >= store.metadataIndex()) {
+                    transitions.knows(partitions);
+                    partitionsKnown = true;
+                }
+            }
+            case TransactionEvent.Tick _ -> tick(changes);
+            case TransactionEvent.Requested(var _, var number, var request) -> ask(number, request, changes);
+        }
+        settle(changes);
+        endings.handOut(changes);
+        return changes.outcome();
+    }
+
+    /// When a [TransactionEvent.Tick] is due, by the monotonic clock; empty before the machine answers requests.
+    public OptionalLong nextTickMillis() {
+        if (!isReady()) {
+            return OptionalLong.empty();
+        }
+        var next = trimming ? nowMillis : expiry.nextMillis(nowMillis);
+        next = Math.min(next, timeouts.nextMillis().orElse(next));
+        return OptionalLong.of(Math.min(next, waiting.nextMillis().orElse(next)));
+    }
+
+    /// The fewest records that make the state: equal for equal states.
+    public List<TransactionRecord> records() {
+        return store.records();
+    }
+
+    private boolean isReady() {
+        return loaded && partitionsKnown;
+    }
+
+    private void load(Moment now, Changes changes) {
+        loaded = true;
+        expiry.begin(now);
+        trimming = idEviction.hasSurplus() || writeEviction.hasSurplus();
+        store.ids().keySet().forEach(id -> follow(id, changes));
+    }
+
+    private void tick(Changes changes) {
+        if (!isReady()) {
+            return;
+        }
+        for (var id : timeouts.due(nowMillis)) {
+            timeouts.set(id, nowMillis + RETRY_MILLIS);
+            var _ = producers.abort(id, EndCause.TIMEOUT, changes);
+            changes.endPart();
+        }
+        waiting.due(nowMillis).forEach(one -> ask(one.number(), one.request(), changes));
+        expiry.tick(changes);
+        trimming = trimming && (writeEviction.trim(changes) || idEviction.trim(changes));
+    }
+
+    /// Whatever has changed has consequences, which may change more.
+    private void settle(Changes changes) {
+        for (var id = changes.nextTouched(); id.isPresent(); id = changes.nextTouched()) {
+            follow(id.get(), changes);
+        }
+    }
+
+    private void follow(TransactionalId id, Changes changes) {
+        var state = store.find(id);
+        endings.changed(id, state);
+        if (state.filter(one -> one.phase() instanceof Phase.Open).isEmpty()) {
+            timeouts.remove(id);
+        } else if (timeouts.atMillis(id).isEmpty()) {
+            timeouts.set(id, nowMillis + state.get().timeoutMillis());
+        }
+        if (state.filter(one -> one.phase() instanceof Phase.Ending).isEmpty()) {
+            waiting.ended(id).forEach(one -> ask(one.number(), one.request(), changes));
+        }
+    }
+
+    private void ask(RequestNumber number, TransactionRequest request, Changes changes) {
+        var reply = answer(number, request, changes);
+        if (reply.isPresent()) {
+            changes.answer(number, reply.get());
+        } else if (request instanceof Patient patient) {
+            waiting.add(number, patient, nowMillis);
+        }
+        changes.endPart();
+    }
+
+    /// Empty if the request waits.
+    private Optional<TransactionReply> answer(RequestNumber number, TransactionRequest request, Changes changes) {
+        if (!isReady()) {
+            return Optional.of(TransactionRefusals.refused(
+                    TransactionError.COORDINATOR_LOADING,
+                    "the transaction's coordinator still reads what its predecessor left: try again"));
+        }
+        var problem = checks.problem(request);
+        if (problem.isPresent()) {
+            return Optional.of(problem.get());
+        }
+        return switch (request) { // No default: a new request must not compile until it is handled.
+            case TransactionRequest.Init init -> producers.init(init, changes);
+            case TransactionRequest.Confirm confirm -> producers.confirm(confirm, changes);
+            case TransactionRequest.End end -> producers.end(end, changes);
+            case TransactionRequest.BeginWrite begin -> writes.begin(begin, changes);
+            case TransactionRequest.FindWrite(var write) ->
+                Optional.of(writes.find(write).orElseGet(TransactionReply.Done::new));
+            case TransactionRequest.CommitWrite commit -> writes.commit(commit, changes);
+            case TransactionRequest.TakeEndings _ -> {
+                endings.take(number, changes);
+                yield Optional.empty();
+            }
+            case TransactionRequest.MarkersWritten written -> Optional.of(endings.written(written, changes));
+            case TransactionRequest.MarkersOverdue overdue -> Optional.of(endings.overdue(overdue));
+            case TransactionRequest.Describe(var id) -> Optional.of(descriptions.describe(id, abortMillis(id)));
+            case TransactionRequest.ListIds(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
+            case TransactionRequest.Abort(var id) -> Optional.of(producers.abort(id, EndCause.OPERATOR, changes));
+            case TransactionRequest.Delete(var id) -> Optional.of(producers.delete(id, changes));
+            case TransactionRequest.Release release -> Optional.of(producers.release(release, changes));
+        };
+    }
+
+    private OptionalLong abortMillis(TransactionalId id) {
+        var at = timeouts.atMillis(id);
+        return at.isPresent() ? OptionalLong.of(Math.max(0, at.getAsLong() - nowMillis)) : OptionalLong.empty();
+    }
+}

@@ -1,0 +1,144 @@
+package io.weirlog.coordinator.transaction;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.record.TransactionMarker.Outcome;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/// What can be asked of the machine. Plain data from a client: it may be nonsense, and is refused then.
+public sealed interface TransactionRequest {
+    /// A request that may wait for the end of the transaction that is ending under its id.
+    sealed interface Patient extends TransactionRequest {
+        TransactionalId id();
+
+        /// 0: it is answered as things are.
+        long waitMillis();
+
+        /// The same, with its wait over.
+        Patient atOnce();
+    }
+
+    /// Begins a life of a producer. An older one is fenced, and its transaction aborted. The answer comes only when all
+    /// markers of the id are written, so the new producer can read everything that the older one committed.
+    ///
+    /// @param owner given, only if the id is still this producer's
+    /// @param request the same for each time that it is sent
+    /// @param user is charged for a new id
+    record Init(
+            TransactionalId id,
+            int timeoutMillis,
+            Optional<Producer> owner,
+            Optional<UUID> request,
+            long waitMillis,
+            String user)
+            implements Patient {
+        @Override
+        public Init atOnce() {
+            return new Init(id, timeoutMillis, owner, request, 0, user);
+        }
+    }
+
+    /// Asks whether a transaction of the producer is open in partitions.
+    ///
+    /// @param joins whether to open it there, if the producer may
+    /// @param waitMillis how long to wait for the end of the transaction before it
+    record Confirm(
+            TransactionalId id,
+            Producer producer,
+            NavigableSet<TopicPartition> partitions,
+            boolean joins,
+            long waitMillis)
+            implements Patient {
+        public Confirm {
+            partitions = Collections.unmodifiableNavigableSet(new TreeSet<>(partitions));
+        }
+
+        @Override
+        public Confirm atOnce() {
+            return new Confirm(id, producer, partitions, joins, 0);
+        }
+    }
+
+    /// Ends the producer's transaction.
+    ///
+    /// @param epochRises false for a client that keeps its epoch over many transactions
+    /// @param waitMillis how long the answer may wait until readers see the end
+    record End(TransactionalId id, Producer producer, Outcome outcome, boolean epochRises, long waitMillis)
+            implements Patient {
+        @Override
+        public End atOnce() {
+            return new End(id, producer, outcome, epochRises, 0);
+        }
+    }
+
+    /// Opens a transaction for a request that is written as a whole, or finds that it was committed before.
+    ///
+    /// @param id the name of the producer that is made if none is idle: it lies in the same partition of
+    ///     `__transactions` as the request
+    /// @param user is charged for the transaction and its answer
+    record BeginWrite(
+            TransactionalId id,
+            WriteKey write,
+            int timeoutMillis,
+            NavigableSet<TopicPartition> partitions,
+            long waitMillis,
+            String user)
+            implements Patient {
+        public BeginWrite {
+            partitions = Collections.unmodifiableNavigableSet(new TreeSet<>(partitions));
+        }
+
+        @Override
+        public BeginWrite atOnce() {
+            return new BeginWrite(id, write, timeoutMillis, partitions, 0, user);
+        }
+    }
+
+    /// Looks for the answer to such a request, and begins nothing.
+    record FindWrite(WriteKey write) implements TransactionRequest {}
+
+    /// Commits such a transaction, and keeps the answer.
+    record CommitWrite(
+            TransactionalId id, Producer producer, WriteKey write, List<WrittenRecords> records, long waitMillis)
+            implements Patient {
+        public CommitWrite {
+            records = List.copyOf(records);
+        }
+
+        @Override
+        public CommitWrite atOnce() {
+            return new CommitWrite(id, producer, write, records, 0);
+        }
+    }
+
+    /// Waits for transactions that are ending, to write their markers. One asks at a time.
+    record TakeEndings() implements TransactionRequest {}
+
+    /// All partitions have the marker, or are gone.
+    record MarkersWritten(TransactionalId id, EndedTransaction end) implements TransactionRequest {}
+
+    /// These partitions still lack the marker after several attempts. Replaces what was reported before.
+    record MarkersOverdue(TransactionalId id, EndedTransaction end, NavigableSet<TopicPartition> partitions)
+            implements TransactionRequest {}
+
+    record Describe(TransactionalId id) implements TransactionRequest {}
+
+    /// @param after ids that come after this; empty text for all
+    record ListIds(String after, int countMax) implements TransactionRequest {}
+
+    /// Aborts the id's open transaction, whoever asks.
+    record Abort(TransactionalId id) implements TransactionRequest {}
+
+    /// Forgets an idle id, as its expiry would.
+    record Delete(TransactionalId id) implements TransactionRequest {}
+
+    /// Asks whether the producer's transaction may be aborted in one partition alone, whatever its id.
+    ///
+    /// @param producer in the epoch of the transaction that is open in the partition
+    /// @param fences also end that epoch, if an id still has it
+    record Release(Producer producer, TopicPartition partition, boolean fences) implements TransactionRequest {}
+}

@@ -1,0 +1,28 @@
+package io.weirlog.coordinator.transaction;
+
+import java.util.UUID;
+
+/// Names one transactional producer in its cluster, whichever process runs it at the moment.
+public record TransactionalId(String value) implements Comparable<TransactionalId> {
+    /// Of the producers that brokers use for requests that are written as a whole ([Writes]).
+    static final String WRITER_PREFIX = "__write-";
+
+    /// The producer that is made for this request if no other is idle.
+    public static TransactionalId ofWriter(UUID request) {
+        return new TransactionalId(WRITER_PREFIX + request);
+    }
+
+    boolean isWriter() {
+        return value.startsWith(WRITER_PREFIX);
+    }
+
+    @Override
+    public int compareTo(TransactionalId that) {
+        return value.compareTo(that.value);
+    }
+
+    @Override
+    public String toString() {
+        return value;
+    }
+}

@@ -1,0 +1,161 @@
+package io.weirlog.coordinator.transaction;
+
+import io.weirlog.coordinator.transaction.TransactionReply.Ended;
+import io.weirlog.record.TransactionMarker.Outcome;
+import java.util.Optional;
+
+/// Requests that are written as a whole. The broker that a client asks carries one out: it begins the transaction here,
+/// writes, and commits here. A transaction of that kind belongs to a producer that is used again and again, so that the
+/// partitions need not remember one for each request.
+///
+/// The answer is kept in the record that commits, so a request has an answer if and only if it is committed. One that
+/// comes again while the first is under way takes over from it: only one of the two can commit.
+final class Writes {
+    private final TransactionConfig config;
+    private final TransactionStore store;
+    private final SpareProducerId spare;
+    private final Transitions transitions;
+    private final Endings endings;
+    private final Eviction eviction;
+
+    Writes(
+            TransactionConfig config,
+            TransactionStore store,
+            SpareProducerId spare,
+            Transitions transitions,
+            Endings endings,
+            Eviction eviction) {
+        this.config = config;
+        this.store = store;
+        this.spare = spare;
+        this.transitions = transitions;
+        this.endings = endings;
+        this.eviction = eviction;
+    }
+
+    /// Empty unless a request was committed under that id.
+    Optional<TransactionReply> find(WriteKey write) {
+        return store.committed(write.request())
+                .map(committed -> committed.key().equals(write)
+                        ? new TransactionReply.WriteDone(committed.records())
+                        : otherRequest(write));
+    }
+
+    /// An empty answer means that the request has to wait for the end of a transaction of `begin.id`.
+    Optional<TransactionReply> begin(TransactionRequest.BeginWrite begin, Changes changes) {
+        var write = begin.write();
+        // The commit must not fail for want of memory, so the user only needs to be below its share now.
+        var answer = find(write)
+                .or(() -> endings.refusal(begin.partitions()))
+                .or(() -> eviction.makeRoom(begin.user(), 1, changes));
+        if (answer.isPresent()) {
+            return answer;
+        }
+        var former = store.writerOf(write.request());
+        if (former.isPresent()) {
+            var state = store.existing(former.get());
+            if (!isFor(state, write)) {
+                return Optional.of(otherRequest(write));
+            }
+            if (!transitions.end(former.get(), state, Outcome.ABORT, EndCause.TAKEOVER, true, changes)) {
+                return Optional.of(TransactionRefusals.noProducerId());
+            }
+        }
+        return writer(begin, changes);
+    }
+
+    private Optional<TransactionReply> writer(TransactionRequest.BeginWrite begin, Changes changes) {
+        var idle = store.idleWriter();
+        if (idle.isPresent()) {
+            var state = store.existing(idle.get());
+            return Optional.of(open(begin, idle.get(), state.producer(), state.transactions(), changes));
+        }
+        if (store.find(begin.id()).isPresent()) {
+            // It was made for the same request, and still ends what that has begun.
+            return endings.await(begin);
+        }
+        if (store.writers() >= config.writersMax()) {
+            return Optional.of(TransactionRefusals.refused(
+                    TransactionError.BUSY,
+                    "the coordinator has %d Writes in flight: try again later".formatted(config.writersMax())));
+        }
+        return Optional.of(spare.take()
+                .map(producer -> open(begin, begin.id(), producer, 0, changes))
+                .orElseGet(TransactionRefusals::noProducerId));
+    }
+
+    private TransactionReply open(
+            TransactionRequest.BeginWrite begin,
+            TransactionalId writer,
+            Producer producer,
+            int transactions,
+            Changes changes) {
+        var state = new TransactionState(
+                producer,
+                transactions,
+                begin.timeoutMillis(),
+                new Phase.Idle(),
+                store.find(writer).flatMap(TransactionState::last),
+                Optional.empty(),
+                changes.now().wallMillis(),
+                0,
+                begin.user());
+        return transitions
+                .open(writer, state, begin.partitions(), Optional.of(begin.write()), changes)
+                .<TransactionReply>map(refused -> refused)
+                .orElseGet(() -> new TransactionReply.WriteBegun(writer, producer));
+    }
+
+    private static boolean isFor(TransactionState state, WriteKey write) {
+        return state.phase() instanceof Phase.Open open && open.write().equals(Optional.of(write));
+    }
+
+    private static TransactionReply.Refused otherRequest(WriteKey write) {
+        return TransactionRefusals.refused(
+                TransactionError.OTHER_REQUEST,
+                "another request was sent under the id %s before: choose a new id for each".formatted(write.request()));
+    }
+
+    /// An empty answer means that the request has to wait for the end of the transaction.
+    Optional<TransactionReply> commit(TransactionRequest.CommitWrite commit, Changes changes) {
+        var id = commit.id();
+        var found = store.find(id);
+        if (found.isEmpty()) {
+            return Optional.of(TransactionRefusals.unknown(id));
+        }
+        var state = found.get();
+        if (!state.producer().equals(commit.producer()) || !isFor(state, commit.write())) {
+            return committed(commit, state);
+        }
+        if (!transitions.end(id, state, Outcome.COMMIT, EndCause.PRODUCER, true, changes)) {
+            return Optional.of(TransactionRefusals.noProducerId());
+        }
+        changes.put(new TransactionRecord.WriteCommitted(new CommittedWrite(
+                commit.write(), commit.records(), changes.now().wallMillis(), state.user())));
+        return commit.waitMillis() > 0
+                ? Optional.empty()
+                : Optional.of(new Ended(store.existing(id).producer(), false));
+    }
+
+    private Optional<TransactionReply> committed(TransactionRequest.CommitWrite commit, TransactionState state) {
+        var last = state.last().filter(end -> end.producer().equals(commit.producer()));
+        if (last.isEmpty() && isKept(commit)) {
+            // The producer has been used again since, so that all markers were written.
+            return Optional.of(new Ended(state.producer(), true));
+        }
+        if (last.isEmpty() || last.get().outcome() == Outcome.ABORT) {
+            return Optional.of(TransactionRefusals.stranger(commit.id(), state, commit.producer()));
+        }
+        return commit.waitMillis() > 0 && !state.isLastVisible()
+                ? Optional.empty()
+                : Optional.of(new Ended(last.get().next(), state.isLastVisible()));
+    }
+
+    /// Whether these very records were committed, and not those of another attempt at the request.
+    private boolean isKept(TransactionRequest.CommitWrite commit) {
+        return store.committed(commit.write().request())
+                .filter(kept ->
+                        kept.key().equals(commit.write()) && kept.records().equals(commit.records()))
+                .isPresent();
+    }
+}

@@ -1,0 +1,73 @@
+package io.weirlog.coordinator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class MemorySharesTest {
+    private final MemoryShares shares = new MemoryShares(() -> 6_400);
+
+    private static long fill(MemoryShares shares, String user) {
+        while (shares.admits(user, 10)) {
+            shares.add(user, 10);
+        }
+        return shares.heldBy(user);
+    }
+
+    @Test
+    void eachUserLeavesRoomForTheNext() {
+        assertEquals(4_800, fill(shares, "ann"));
+        assertEquals(1_200, fill(shares, "bob"));
+        assertEquals(300, fill(shares, "cy"));
+        assertEquals(Optional.of("ann"), shares.largestUser());
+        assertTrue(shares.admits("ann", 0), "a change that takes no memory");
+        assertEquals(
+                "user 'ann' holds 4800 bytes for groups at this coordinator and asks for 10 more, but its share of"
+                        + " coordinator.memory.bytes is 3675",
+                shares.refusal("ann", 10, "groups"));
+    }
+
+    @Test
+    void releasedMemoryIsFreeAgain() {
+        shares.add("ann", -fill(shares, "ann"));
+        assertEquals(Optional.empty(), shares.largestUser());
+        assertEquals(4_800, fill(shares, "bob"));
+    }
+
+    @Test
+    void stateBeyondTheBudgetRefusesOnlyItsUser() {
+        shares.add("ann", 1_000_000);
+        assertFalse(shares.admits("ann", 1));
+        assertEquals(1_200, fill(shares, "bob"));
+    }
+
+    @Test
+    void aMachineBorrowsOnlyFromThePartitionsThatTheBrokerLeads() {
+        var memory = new CoordinatorMemory(32_000, 16);
+        var first = memory.open();
+        assertEquals(2_000, first.bytesMax());
+        var second = memory.open();
+        assertEquals(3_000, first.bytesMax());
+        second.holds(2_500);
+        assertEquals(1_500, first.bytesMax());
+        second.holds(100_000);
+        assertEquals(1_000, first.bytesMax());
+        second.close();
+        second.holds(100_000);
+        assertEquals(2_000, first.bytesMax());
+    }
+
+    @Test
+    void allMachinesTogetherStayWithinTheMemoryAndHaveRoomForAnotherUser() {
+        var memory = new CoordinatorMemory(320_000, 16);
+        var machines =
+                Stream.generate(memory::open).limit(16).map(MemoryShares::new).toList();
+        machines.forEach(machine -> fill(machine, "ann"));
+        assertTrue(machines.stream().mapToLong(MemoryShares::bytes).sum() <= 320_000);
+        machines.forEach(machine -> assertTrue(machine.admits("bob", 1_500)));
+    }
+}

@@ -1,0 +1,188 @@
+package io.weirlog.coordinator.group;
+
+import static io.weirlog.coordinator.group.GroupBench.member;
+import static io.weirlog.coordinator.group.GroupBench.orders;
+import static io.weirlog.coordinator.group.GroupBench.terms;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.coordinator.MemoryBudget;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// The state of groups is bounded in bytes, with a share for each user.
+class GroupMemoryTest {
+    private static final int BUDGET_BYTES = 256 << 10;
+    private static final String NOTE = "n".repeat(GroupConfig.NOTE_BYTES_MAX);
+
+    private final GroupConfig config = GroupBench.withMemory(BUDGET_BYTES);
+    private final GroupBench bench = new GroupBench(config, 4);
+
+    private Optional<GroupReply.Refused> ask(String user, GroupRequest request) {
+        var reply = bench.ask(new GroupRequest.From(Caller.grpc(user), request)).orElseThrow();
+        if (reply instanceof GroupReply.PartitionResults(var results)) {
+            return results.getFirst();
+        }
+        return reply instanceof GroupReply.Refused refused ? Optional.of(refused) : Optional.empty();
+    }
+
+    private static GroupRequest commit(String group, String note, Optional<GroupRequest.Transaction> transaction) {
+        var offset = new GroupRequest.OffsetCommit(orders(0), 1, OptionalInt.empty(), note);
+        return new GroupRequest.CommitOffsets(
+                new GroupId(group), Optional.empty(), List.of(offset), Optional.empty(), transaction);
+    }
+
+    private static GroupRequest commit(String group, String note) {
+        return commit(group, note, Optional.empty());
+    }
+
+    private static GroupRequest join(String group, String member, Subscription subscription) {
+        return new GroupRequest.Join(new GroupId(group), member(member), terms(Optional.empty(), subscription));
+    }
+
+    /// Sends requests as the user `shop` until one is refused, and returns how many were accepted.
+    private int fill(IntFunction<GroupRequest> requests) {
+        for (int i = 0; i < 1_000; i++) {
+            var refused = ask("shop", requests.apply(i));
+            if (refused.isPresent()) {
+                assertEquals(GroupError.LIMIT_REACHED, refused.get().reason());
+                assertTrue(
+                        refused.get().message().startsWith("user 'shop' holds"),
+                        refused.get().message());
+                return i;
+            }
+        }
+        throw new AssertionError("nothing is refused");
+    }
+
+    private void assertOthersWork() {
+        assertEquals(Optional.empty(), ask("bank", commit("bank-tool", NOTE)));
+        assertEquals(Optional.empty(), ask("bank", join("bank", "a", Subscription.of("orders"))));
+    }
+
+    /// The bytes that a new coordinator counts for the log.
+    private long loadedBytes() {
+        var held = new AtomicLong();
+        var machine = new GroupMachine(config, new MemoryBudget() {
+            @Override
+            public long bytesMax() {
+                return BUDGET_BYTES;
+            }
+
+            @Override
+            public void holds(long bytes) {
+                held.set(bytes);
+            }
+        });
+        bench.log.forEach(machine::replay);
+        return held.get();
+    }
+
+    @Test
+    void notesFillOnlyTheShareOfTheirUserAlsoAfterAFailover() {
+        int groups = fill(i -> commit("shop-" + i, NOTE));
+        assertTrue(
+                groups * NOTE.length() > BUDGET_BYTES / 2 && groups * NOTE.length() < BUDGET_BYTES,
+                () -> groups + " groups");
+        assertEquals(Optional.empty(), ask("shop", commit("shop-0", NOTE)), "a commit that replaces one needs no room");
+        bench.failOver();
+        assertEquals(0, fill(i -> commit("more-" + i, NOTE)));
+        assertOthersWork();
+        for (int i = 0; i < 5; i++) {
+            assertEquals(Optional.empty(), ask("shop", new GroupRequest.DeleteGroup(new GroupId("shop-" + i), false)));
+        }
+        assertEquals(Optional.empty(), ask("shop", commit("more", NOTE)));
+    }
+
+    @Test
+    void aGroupWhoseUserIsFullStillJoinsAndCommitsInTransactions() {
+        assertEquals(Optional.empty(), ask("shop", commit("billing", "")));
+        fill(i -> commit("shop-" + i, ""));
+        assertEquals(Optional.empty(), ask("shop", join("billing", "a", Subscription.of("orders"))));
+        assertEquals(Optional.empty(), ask("shop", commit("shop-0", "", transaction(7))));
+        assertTrue(ask("shop", commit("shop-1", NOTE, transaction(7))).isPresent(), "the longer note would stay");
+        assertEquals(0, fill(i -> join("new-" + i, "a", Subscription.of("orders"))));
+        assertTrue(fill(i -> commit("shop-0", "", transaction(100 + i))) > 0);
+        assertTrue(loadedBytes() <= BUDGET_BYTES * 5L / 4);
+        assertOthersWork();
+    }
+
+    @Test
+    void classicMembersReturnToALogThatExceedsTheMemory() {
+        IntStream.range(0, 20).forEach(i -> assertEquals(Optional.empty(), ask("", commit("shop-" + i, NOTE))));
+        assertEquals(Optional.empty(), ask("", commit(GroupBench.GROUP.value(), "")));
+        var smaller = new ClassicBench(GroupBench.withMemory(BUDGET_BYTES / 8));
+        smaller.machine.log.addAll(bench.log);
+        smaller.machine.failOver();
+        int generation = smaller.stable("a", "b");
+        assertEquals(
+                List.of(Optional.empty()),
+                smaller.commit(Optional.of(ClassicBench.ref("a", generation)), 0, 5)
+                        .results());
+    }
+
+    private static Optional<GroupRequest.Transaction> transaction(long producerId) {
+        return Optional.of(new GroupRequest.Transaction(producerId, 1));
+    }
+
+    @Test
+    void pendingOffsetsAreBounded() {
+        assertTrue(fill(i -> commit("shop", NOTE, Optional.of(new GroupRequest.Transaction(i, 1)))) > 0);
+        assertOthersWork();
+    }
+
+    @Test
+    void subscriptionsAreBounded() {
+        var names = IntStream.range(0, 100).mapToObj(i -> "t".repeat(200) + i).toList();
+        int members = fill(i -> join("shop", "m" + i, new Subscription(names, Optional.empty())));
+        assertTrue(members > 0 && members * 100 * 200 < BUDGET_BYTES, () -> members + " members");
+        assertOthersWork();
+    }
+
+    @Test
+    void groupsWithoutMembersAndOffsetsMakeRoomTheLongestIdleFirst() {
+        int groups = fill(i -> {
+            if (i > 0) {
+                bench.pass(1);
+                assertEquals(
+                        Optional.empty(),
+                        ask("shop", new GroupRequest.Leave(new GroupId("shop-" + (i - 1)), member("a"), 1)));
+            }
+            return join("shop-" + i, "a", Subscription.of("orders"));
+        });
+        bench.pass(GroupConfig.FORGETTABLE_IDLE_MILLIS);
+        assertEquals(Optional.empty(), ask("shop", commit("new", NOTE)));
+        bench.assertRefused(GroupError.UNKNOWN_GROUP, new GroupRequest.DescribeGroup(new GroupId("shop-0")));
+        assertInstanceOf(
+                GroupReply.Described.class,
+                bench.ask(new GroupRequest.DescribeGroup(new GroupId("shop-" + (groups - 1))))
+                        .orElseThrow());
+    }
+
+    @Test
+    void theEndsOfTransactionsTakeAtMostAQuarter() {
+        for (int producer = 0; producer < 2_000; producer++) {
+            bench.ask(GroupReply.TransactionEnded.class, new GroupRequest.EndTransaction(producer, 1, true));
+        }
+        assertTrue(loadedBytes() <= BUDGET_BYTES / 4);
+        assertOthersWork();
+    }
+
+    @Test
+    void nothingIsCountedOnceEverythingHasExpired() {
+        assertOthersWork();
+        assertEquals(
+                Optional.empty(),
+                ask("shop", commit("bank-tool", "", Optional.of(new GroupRequest.Transaction(7, 1)))));
+        bench.ask(GroupReply.TransactionEnded.class, new GroupRequest.EndTransaction(7, 1, true));
+        assertTrue(loadedBytes() > 0);
+        bench.pass(2 * config.offsetsRetentionMillis());
+        assertEquals(0, loadedBytes());
+    }
+}

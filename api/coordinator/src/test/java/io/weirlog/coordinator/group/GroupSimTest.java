@@ -1,0 +1,148 @@
+package io.weirlog.coordinator.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs groups under as many seeds as asked for, `-Dweirlog.groups.seeds=N`, from `-Dweirlog.groups.first=F` on; a seed
+/// that fails is printed, and fails again with `-Dweirlog.groups.seed=S`.
+class GroupSimTest {
+    private static final int SEEDS = Integer.getInteger("weirlog.groups.seeds", 2_500);
+    private static final int QUICK_SEEDS = 250;
+    /// Seeds that once failed. 5121 (G4): a group with a static member that kept its member id did not become stable.
+    private static final long[] FAILED_SEEDS = {5121};
+
+    private static final long FIRST = Long.getLong("weirlog.groups.first", 1);
+
+    /// What became of one seed.
+    private sealed interface Outcome {
+        record AtRest(GroupSim.Result result) implements Outcome {}
+
+        record Failed(String what) implements Outcome {}
+    }
+
+    @Test
+    void promisesAreKeptAndGroupsComeToRest() {
+        runGroups(withFailedSeeds(QUICK_SEEDS));
+    }
+
+    @Test
+    @Tag("long")
+    void promisesAreKeptAndGroupsComeToRestWithAllSeeds() {
+        runGroups(first(SEEDS));
+    }
+
+    private void runGroups(LongStream seeds) {
+        run(
+                seeds,
+                false,
+                List.of(
+                        "commits acknowledged",
+                        "offsets read",
+                        "partitions taken",
+                        "partitions taken from fenced members",
+                        "members fenced",
+                        "logs with an uncompacted beginning",
+                        "offsets expired",
+                        "offsets removed with their topic",
+                        "groups at rest with members",
+                        "refused: FENCED_MEMBER"));
+    }
+
+    /// Kafka's clients, whose leader assigns.
+    @Test
+    void classicGroupsComeToRest() {
+        runClassicGroups(withFailedSeeds(QUICK_SEEDS / 5));
+    }
+
+    @Test
+    @Tag("long")
+    void classicGroupsComeToRestWithAllSeeds() {
+        runClassicGroups(first(SEEDS / 5));
+    }
+
+    private void runClassicGroups(LongStream seeds) {
+        run(
+                seeds,
+                true,
+                List.of(
+                        "commits acknowledged",
+                        "generations joined",
+                        "assignments told",
+                        "offsets expired",
+                        "groups at rest with members",
+                        "refused: REBALANCING",
+                        "refused: UNKNOWN_MEMBER",
+                        "refused: STALE_MEMBER_EPOCH",
+                        "refused: FENCED_MEMBER"));
+    }
+
+    private static LongStream first(int count) {
+        return LongStream.range(FIRST, FIRST + count);
+    }
+
+    private static LongStream withFailedSeeds(int count) {
+        return LongStream.concat(first(count), LongStream.of(FAILED_SEEDS));
+    }
+
+    private static void run(LongStream seeds, boolean isClassic, List<String> mustHappen) {
+        var only = Long.getLong("weirlog.groups.seed");
+        if (only != null) {
+            run(only, isClassic);
+            return;
+        }
+        var started = System.nanoTime();
+        var outcomes =
+                seeds.parallel().mapToObj(seed -> outcome(seed, isClassic)).toList();
+        var failures = outcomes.stream()
+                .flatMap(outcome -> outcome instanceof Outcome.Failed(var what) ? Stream.of(what) : Stream.empty())
+                .toList();
+        var coverage = report(outcomes, (System.nanoTime() - started) / 1e9);
+        assertEquals(List.of(), failures);
+        for (var what : mustHappen) {
+            assertTrue(coverage.getOrDefault(what, 0L) > 0, () -> "a simulation without " + what + " shows nothing");
+        }
+    }
+
+    private static Outcome outcome(long seed, boolean isClassic) {
+        try {
+            var result = run(seed, isClassic);
+            if (seed % 100 == 0) {
+                assertEquals(result.traceHash(), run(seed, isClassic).traceHash(), "the second run differs");
+            }
+            return new Outcome.AtRest(result);
+        } catch (Exception | Error e) {
+            return new Outcome.Failed("seed " + seed + ": " + e);
+        }
+    }
+
+    private static GroupSim.Result run(long seed, boolean isClassic) {
+        return new GroupSim(seed, new GroupSwitches(Optional.empty()), isClassic).run();
+    }
+
+    private static Map<String, Long> report(List<Outcome> outcomes, double seconds) {
+        var coverage = new TreeMap<String, Long>();
+        var events = 0L;
+        var virtualMillis = 0L;
+        for (var outcome : outcomes) {
+            if (outcome instanceof Outcome.AtRest(var result)) {
+                events += result.events();
+                virtualMillis += result.virtualMillis();
+                result.coverage().forEach((what, times) -> coverage.merge(what, times, Long::sum));
+            }
+        }
+        System.out.printf(
+                "%d seeds, %.1f simulated hours, %d events in %.1f s%n",
+                outcomes.size(), virtualMillis / 3.6e6, events, seconds);
+        coverage.forEach((what, times) -> System.out.printf("%10d %s%n", times, what));
+        return coverage;
+    }
+}

@@ -1,0 +1,28 @@
+package io.weirlog.server;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import java.util.Optional;
+import java.util.UUID;
+
+/// Ids of 16 bytes, most significant first, as messages and records carry them.
+public final class Uuids {
+    private Uuids() {}
+
+    public static ByteString bytes(UUID id) {
+        return ByteString.copyFrom(new TopicId(id).toBytes());
+    }
+
+    /// Empty unless it has 16 bytes.
+    public static Optional<UUID> uuid(ByteString bytes) {
+        return bytes.size() == TopicId.BYTES
+                ? Optional.of(TopicId.fromBytes(bytes.toByteArray()).value())
+                : Optional.empty();
+    }
+
+    /// Empty if there can be no such partition.
+    public static Optional<TopicPartition> partition(ByteString topicId, int number) {
+        return number < 0 ? Optional.empty() : uuid(topicId).map(id -> new TopicPartition(new TopicId(id), number));
+    }
+}

@@ -1,0 +1,116 @@
+package io.weirlog.server.controller;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.v1.Controller;
+import io.weirlog.v1.DescribeQuorumResponse;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Decides how a controller without any metadata begins. Its configuration names it among those who form the
+/// quorum, but that may have happened long ago: the quorum may be there already, with this node or without it.
+///
+/// ```
+/// every other founder says that it has no metadata either -> forms the quorum with them
+/// ... but this node has partitions                        -> waits: their quorum must be somewhere
+/// there is a quorum, in which this node does not vote     -> joins
+/// ... in which it votes, and it was never in service      -> takes its place: the others began without it
+/// ... in which it votes, and it was in service            -> waits to be removed: its log and its promises are lost
+/// somebody does not answer                                -> waits: that one may know of a quorum
+/// ```
+public final class BootstrapDecision {
+    /// How to begin.
+    public sealed interface Verdict {
+        /// As one of those who form the quorum.
+        record Forms() implements Verdict {}
+
+        /// As a node that is to be added.
+        record Joins() implements Verdict {}
+
+        /// @param why a sentence for the operator
+        record Waits(String why) implements Verdict {}
+    }
+
+    private final BrokerId self;
+    private final Set<BrokerId> others;
+    private final Optional<String> partition;
+    /// Who had no metadata when it was asked. That counts from then on: if nobody had any while this node was
+    /// waiting, no quorum can begin without it.
+    private final Set<BrokerId> empty = new HashSet<>();
+
+    /// @param founders of the quorum, by this node's configuration
+    /// @param partition the folder of one that this node keeps, if it keeps any
+    public BootstrapDecision(BrokerId self, Set<BrokerId> founders, Optional<String> partition) {
+        this.self = self;
+        this.partition = partition;
+        this.others = new TreeSet<>(founders);
+        others.remove(self);
+    }
+
+    /// @param answers of the other founders, as far as they answered this time
+    public Verdict judge(Map<BrokerId, DescribeQuorumResponse> answers) {
+        answers.forEach((node, answer) -> {
+            if (!hasQuorum(answer)) {
+                empty.add(node);
+            }
+        });
+        var quorum =
+                answers.values().stream().filter(BootstrapDecision::hasQuorum).toList();
+        if (quorum.isEmpty()) {
+            var silent = new TreeSet<>(others);
+            silent.removeAll(empty);
+            if (!silent.isEmpty()) {
+                return new Verdict.Waits("waiting for the controllers " + names(silent)
+                        + ": the first start of a quorum needs all that controller.quorum names");
+            }
+            return partition
+                    .<Verdict>map(
+                            found -> new Verdict.Waits("none of the controllers has any metadata, but this node has"
+                                    + " partitions (" + found
+                                    + "), so there must have been some: look at data.dir of each"
+                                    + " controller (to begin anew, move the partitions away)"))
+                    .orElseGet(Verdict.Forms::new);
+        }
+        return quorum.stream()
+                .filter(answer -> knowsAll(answer, answers.keySet()))
+                .findFirst()
+                .map(this::judge)
+                .orElseGet(
+                        () -> new Verdict.Waits("waiting for a majority of the controllers, to learn whether this one"
+                                + " has been in service before"));
+    }
+
+    private static boolean hasQuorum(DescribeQuorumResponse answer) {
+        return answer.getLogEnd() > 0;
+    }
+
+    /// The active controller does. Another one may lack the newest entries, so it is believed only where the active
+    /// one cannot be asked.
+    private static boolean knowsAll(DescribeQuorumResponse answer, Set<BrokerId> answered) {
+        return answer.hasActiveNodeId()
+                && (answer.getActiveNodeId() == answer.getNodeId()
+                        || !answered.contains(new BrokerId(answer.getActiveNodeId())));
+    }
+
+    private Verdict judge(DescribeQuorumResponse answer) {
+        Optional<Controller> own = answer.getControllersList().stream()
+                .filter(controller -> controller.getNodeId() == self.value() && !controller.getJoining())
+                .findFirst();
+        if (own.isEmpty()) {
+            return new Verdict.Joins();
+        }
+        if (own.get().hasRegistered() && !own.get().getRegistered()) {
+            return new Verdict.Forms();
+        }
+        return new Verdict.Waits(("this controller has lost its metadata, and must not vote as if nothing had happened:"
+                        + " weirlog controller remove %s; it joins again by itself then (or put the lost folder back)")
+                .formatted(self));
+    }
+
+    private static String names(Set<BrokerId> nodes) {
+        return nodes.stream().map(BrokerId::toString).collect(Collectors.joining(", "));
+    }
+}

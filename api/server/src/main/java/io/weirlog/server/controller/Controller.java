@@ -1,0 +1,409 @@
+package io.weirlog.server.controller;
+
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.BrokerStanding;
+import io.weirlog.internal.v1.HeartbeatResponse;
+import io.weirlog.internal.v1.LifeOver;
+import io.weirlog.internal.v1.NotActive;
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.Submitter;
+import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.controller.BrokerLiveness;
+import io.weirlog.metadata.controller.BrokerLiveness.Effect;
+import io.weirlog.metadata.controller.BrokerLiveness.Event;
+import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.LateReplicas;
+import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.core.FeatureGate;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This node as a controller: runs what [BrokerLiveness] decides while the node is the active one. Everything happens
+/// on one thread.
+public final class Controller implements Submitter, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
+    private static final long TICK_MILLIS = 50;
+    private static final long ANSWER_MILLIS_MAX = 3_000;
+
+    private final Supplier<QuorumRole> role;
+    private final Submitter quorum;
+    private final MetadataFeed feed;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("weirlog-controller").factory());
+
+    private final PreviousControllers former;
+    private final BrokerLiveness liveness;
+    private final LeaderBalancer balancer;
+    private final LateReplicas late;
+    private final Map<Long, StreamObserver<HeartbeatResponse>> streams = new HashMap<>();
+    /// In which this node is the active controller.
+    private OptionalLong term = OptionalLong.empty();
+    private long nextStream;
+
+    /// @param quorum makes one attempt with this node's own member
+    public Controller(
+            Supplier<QuorumRole> role,
+            Submitter quorum,
+            MetadataFeed feed,
+            BrokerLiveness.Times times,
+            LeaderBalancer.Rules balance) {
+        this.role = role;
+        this.quorum = quorum;
+        this.feed = feed;
+        this.former = new PreviousControllers(times.sessionMillis());
+        this.liveness = new BrokerLiveness(times);
+        this.balancer = new LeaderBalancer(balance);
+        this.late = new LateReplicas(times.sessionMillis());
+        var _ = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /// A broker's heartbeat.
+    record Beat(
+            BrokerId broker,
+            BrokerEpoch epoch,
+            UUID incarnation,
+            long metadataIndex,
+            BrokerLiveness.Wish wish,
+            List<DiskDelay> disks) {}
+
+    /// A broker's stream to this controller.
+    final class Stream {
+        private final long id;
+
+        private Stream(long id) {
+            this.id = id;
+        }
+
+        void heard(Beat beat) {
+            execute(() -> {
+                step(new Event.Heard(
+                        id,
+                        nowMillis(),
+                        beat.broker(),
+                        beat.epoch(),
+                        beat.incarnation(),
+                        beat.metadataIndex(),
+                        beat.wish()));
+                judgeDisks(id, beat);
+            });
+        }
+
+        void broken() {
+            execute(() -> {
+                streams.remove(id);
+                step(new Event.StreamBroken(id, nowMillis()));
+            });
+        }
+    }
+
+    /// Opens a stream whose answers go to `answers`; they end when this controller is not the active one any more.
+    Stream open(StreamObserver<HeartbeatResponse> answers) {
+        long id;
+        synchronized (this) {
+            id = ++nextStream;
+        }
+        execute(() -> {
+            followRole();
+            if (term.isPresent()) {
+                streams.put(id, answers);
+            } else {
+                endNotActive(answers);
+            }
+        });
+        return new Stream(id);
+    }
+
+    /// Makes one attempt to get a command into the log. A registration that would take a living broker's place is
+    /// refused before. The cancel of a drain is deferred if the broker cannot serve.
+    @Override
+    public CompletableFuture<Submission> submit(byte[] command) {
+        MetadataCommand decoded;
+        try {
+            decoded = CommandCodec.decode(ByteBuffer.wrap(command));
+        } catch (MalformedRecordException e) {
+            return CompletableFuture.completedFuture(new Submission.Answered(
+                    new MetadataReply.Rejected(RejectReason.COMMAND_TOO_LARGE, String.valueOf(e.getMessage()))));
+        }
+        var refusal = FeatureGate.refusal(feed.image().featureLevel(), decoded);
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(new Submission.Answered(refusal.get()));
+        }
+        if (decoded instanceof MetadataCommand.RegisterBroker register) {
+            return submitUnless(() -> barrier(register), command);
+        }
+        if (decoded instanceof MetadataCommand.UnfenceBroker cancel) {
+            return submitUnless(() -> deferral(cancel), command);
+        }
+        if (decoded instanceof MetadataCommand.DrainBroker drain) {
+            return submitUnless(() -> overrideCancel(drain), command);
+        }
+        return quorum.submit(command);
+    }
+
+    /// @param ownReply runs on the controller's thread; if it gives a reply, the command stays out of the log
+    private CompletableFuture<Submission> submitUnless(Supplier<Optional<MetadataReply>> ownReply, byte[] command) {
+        var judged = new CompletableFuture<Optional<MetadataReply>>();
+        execute(() -> {
+            followRole();
+            judged.complete(ownReply.get());
+        });
+        return judged.thenCompose(reply -> reply.isPresent()
+                ? CompletableFuture.<Submission>completedFuture(new Submission.Answered(reply.get()))
+                : quorum.submit(command));
+    }
+
+    private Optional<MetadataReply> barrier(MetadataCommand.RegisterBroker register) {
+        return liveness.registrationBarrier(feed.image(), register.brokerId(), register.incarnation(), nowMillis())
+                .map(message -> new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, message));
+    }
+
+    private Optional<MetadataReply> deferral(MetadataCommand.UnfenceBroker cancel) {
+        var image = feed.image();
+        if (!liveness.defersCancel(image, cancel.brokerId(), cancel.epoch(), nowMillis())) {
+            return Optional.empty();
+        }
+        LOG.info("broker {} cannot serve now: the cancel of its drain waits until it can", cancel.brokerId());
+        return Optional.of(new MetadataReply.Done(image.index()));
+    }
+
+    /// Runs before the drain is submitted. Otherwise a heartbeat could put the deferred cancel behind it.
+    private Optional<MetadataReply> overrideCancel(MetadataCommand.DrainBroker drain) {
+        liveness.drainAsked(drain.brokerId(), drain.epoch());
+        return Optional.empty();
+    }
+
+    private void tick() {
+        try {
+            followRole();
+            step(new Event.Tick(nowMillis()));
+            balance();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("the controller could not judge the brokers", e);
+        }
+    }
+
+    /// Becomes what the quorum's member is.
+    private void followRole() {
+        var own = role.get();
+        var now = own instanceof QuorumRole.Active leads ? OptionalLong.of(leads.term()) : OptionalLong.empty();
+        if (now.equals(term)) {
+            if (now.isPresent() || own instanceof QuorumRole.Following) {
+                former.seen(nowMillis());
+            }
+            return;
+        }
+        if (term.isPresent()) {
+            LOG.info("this node is not the active controller of term {} any more", term.getAsLong());
+            step(new Event.Deactivated());
+            balancer.deactivate();
+            late.deactivate();
+            streams.values().forEach(this::endNotActive);
+            streams.clear();
+        }
+        term = now;
+        if (term.isPresent()) {
+            LOG.info("this node is the active controller of term {}", term.getAsLong());
+            step(new Event.Activated(nowMillis(), former.wasFound(nowMillis())));
+            balancer.activate(nowMillis());
+        }
+    }
+
+    private void endNotActive(StreamObserver<HeartbeatResponse> answers) {
+        var notActive = NotActive.newBuilder();
+        if (role.get() instanceof QuorumRole.Following(var leader)) {
+            notActive.setActiveNodeId(leader.value());
+        }
+        send(answers, HeartbeatResponse.newBuilder().setNotActive(notActive).build());
+        end(answers);
+    }
+
+    private void step(Event event) {
+        for (var effect : liveness.step(feed.image(), event)) {
+            switch (effect) {
+                case Effect.Answer answer -> answer(answer);
+                case Effect.EndLife(var stream, var message) -> {
+                    var answers = streams.remove(stream);
+                    if (answers != null) {
+                        LOG.warn("a broker was told to stop: {}", message);
+                        send(
+                                answers,
+                                HeartbeatResponse.newBuilder()
+                                        .setLifeOver(LifeOver.newBuilder().setMessage(message))
+                                        .build());
+                        end(answers);
+                    }
+                }
+                case Effect.Propose propose -> propose(propose);
+                case Effect.FenceTogether(var lives) ->
+                    propose(
+                            "brokers " + lives + ": fence",
+                            new MetadataCommand.FenceBrokers(new RequestId(UUID.randomUUID()), lives),
+                            lives.stream().map(MetadataCommand.BrokerLife::id).toList());
+            }
+        }
+    }
+
+    private void answer(Effect.Answer answer) {
+        var answers = streams.get(answer.stream());
+        if (answers != null) {
+            send(
+                    answers,
+                    HeartbeatResponse.newBuilder()
+                            .setStanding(BrokerStanding.newBuilder()
+                                    .setFenced(answer.fenced())
+                                    .setDraining(answer.draining())
+                                    .setMayStop(answer.mayStop())
+                                    .setNextHeartbeatMillis((int) answer.nextHeartbeatMillis()))
+                            .build());
+        }
+    }
+
+    private void judgeDisks(long stream, Beat beat) {
+        var answers = streams.get(stream);
+        if (answers == null) {
+            return;
+        }
+        var leaving = late.heard(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.disks());
+        // All leaders hear of the bar before they see the replicas leave, or they would take them back.
+        tellBarred(leaving.isEmpty() ? List.of(answers) : streams.values());
+        if (leaving.isEmpty()) {
+            return;
+        }
+        LOG.warn("a disk of broker {} is late: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
+        var command =
+                new MetadataCommand.AlterIsr(new RequestId(UUID.randomUUID()), beat.broker(), beat.epoch(), leaving);
+        // Whatever comes of it, the next heartbeat shows what is left to do.
+        var _ = attempt(command).thenRun(() -> execute(() -> late.proposalEnded(beat.broker())));
+    }
+
+    private void tellBarred(Collection<StreamObserver<HeartbeatResponse>> brokers) {
+        var barred = late.barred(nowMillis());
+        if (!barred.isEmpty()) {
+            var message = HeartbeatResponse.newBuilder()
+                    .setBarred(DiskMessages.message(barred))
+                    .build();
+            brokers.forEach(answers -> send(answers, message));
+        }
+    }
+
+    private void propose(Effect.Propose effect) {
+        var requestId = new RequestId(UUID.randomUUID());
+        var command = switch (effect.step()) {
+            case FENCE -> new MetadataCommand.FenceBroker(requestId, effect.broker(), effect.epoch());
+            case UNFENCE -> new MetadataCommand.UnfenceBroker(requestId, effect.broker(), effect.epoch());
+            case DRAIN -> new MetadataCommand.DrainBroker(requestId, effect.broker(), effect.epoch());
+        };
+        propose(
+                "broker %s of epoch %s: %s".formatted(effect.broker(), effect.epoch(), effect.step()),
+                command,
+                List.of(effect.broker()));
+    }
+
+    private void propose(String what, MetadataCommand command, List<BrokerId> brokers) {
+        LOG.info("{}", what);
+        // One attempt, with this node's own member: what was decided here must not reach the log of a later term by
+        // another controller. Whoever is active then decides anew.
+        var _ = attempt(command).thenAccept(submission -> {
+            switch (submission) {
+                case Submission.Answered(MetadataReply.Rejected(var _, var message)) ->
+                    LOG.warn("{} was refused: {}", what, message);
+                case Submission.Answered _ -> {}
+                case Submission.NotAppended(var reason) -> LOG.warn("{} was not proposed: {}", what, reason);
+                case Submission.Overloaded(var reason) -> LOG.warn("{} was not proposed: {}", what, reason);
+                case Submission.Unknown(var reason) -> LOG.warn("{} is not certain: {}", what, reason);
+            }
+            execute(() -> brokers.forEach(broker -> step(new Event.ProposalEnded(broker))));
+        });
+    }
+
+    /// One without an answer must have an end: nothing else is proposed for the same brokers until then.
+    private CompletableFuture<Submission> attempt(MetadataCommand command) {
+        return quorum.submit(CommandCodec.encode(command))
+                .copy()
+                .completeOnTimeout(
+                        new Submission.Unknown("no answer within " + ANSWER_MILLIS_MAX + " ms"),
+                        ANSWER_MILLIS_MAX,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private void balance() {
+        var partitions = balancer.tick(feed.image(), nowMillis());
+        if (partitions.isEmpty()) {
+            return;
+        }
+        LOG.info("electing the preferred leaders of {} partitions", partitions.size());
+        var command =
+                new MetadataCommand.ElectLeaders(new RequestId(UUID.randomUUID()), ElectionKind.PREFERRED, partitions);
+        var begunIn = term;
+        var _ = attempt(command)
+                .thenAccept(submission -> execute(() -> {
+                    if (term.equals(begunIn)) {
+                        balancer.ended(submission instanceof Submission.Answered);
+                    }
+                }));
+    }
+
+    /// A stream that is gone already is told so by its own transport.
+    private static void send(StreamObserver<HeartbeatResponse> answers, HeartbeatResponse answer) {
+        try {
+            answers.onNext(answer);
+        } catch (RuntimeException e) {
+            LOG.debug("a heartbeat could not be answered", e);
+        }
+    }
+
+    private static void end(StreamObserver<HeartbeatResponse> answers) {
+        try {
+            answers.onCompleted();
+        } catch (RuntimeException e) {
+            LOG.debug("a heartbeat stream had ended", e);
+        }
+    }
+
+    private void execute(Runnable task) {
+        try {
+            thread.execute(() -> {
+                try {
+                    task.run();
+                } catch (RuntimeException e) {
+                    LOG.error("a step of the controller failed", e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the controller is closed");
+        }
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

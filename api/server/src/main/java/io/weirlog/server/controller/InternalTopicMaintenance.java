@@ -1,0 +1,72 @@
+package io.weirlog.server.controller;
+
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.Submitter;
+import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.server.InternalTopicRules;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Proposes the changes of [InternalTopicRules] while this node is the active controller. Each check starts from the
+/// metadata, so a proposal that is lost or refused is simply made again.
+public final class InternalTopicMaintenance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(InternalTopicMaintenance.class);
+
+    private final Supplier<QuorumRole> role;
+    private final Submitter quorum;
+    private final MetadataFeed feed;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("weirlog-internal-topics").factory());
+
+    /// @param quorum makes one attempt with this node's own member
+    public InternalTopicMaintenance(Supplier<QuorumRole> role, Submitter quorum, MetadataFeed feed, Duration interval) {
+        this.role = role;
+        this.quorum = quorum;
+        this.feed = feed;
+        var _ = timer.scheduleWithFixedDelay(
+                this::check, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void check() {
+        try {
+            if (role.get() instanceof QuorumRole.Active) {
+                var image = feed.image();
+                for (var topic : InternalTopicRules.topics(image)) {
+                    InternalTopicRules.nextChange(image, topic, new RequestId(UUID.randomUUID()))
+                            .ifPresent(command -> propose(topic.name(), command));
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.error("the internal topics could not be checked", e);
+        }
+    }
+
+    private void propose(String topic, MetadataCommand command) {
+        if (command instanceof MetadataCommand.AlterTopicConfigs alter) {
+            alter.set().forEach((key, value) -> LOG.info("setting {}={} for {}", key, value, topic));
+        } else {
+            LOG.info("adding replicas to {}", topic);
+        }
+        var _ = quorum.submit(CommandCodec.encode(command)).thenAccept(submission -> {
+            if (submission instanceof Submission.Answered(MetadataReply.Rejected(var _, var message))) {
+                LOG.warn("the change of {} was refused: {}", topic, message);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,101 @@
+package io.weirlog.server.controller;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.core.DiskHealth;
+import io.weirlog.replication.directory.DiskWatch;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+
+/// A broker's part in the handling of late disks: reports its own directories in heartbeats, keeps them from holding
+/// up the rest, and bars the replicas that the active controller names.
+public final class LateDisks implements BrokerLifecycleManager.Subject {
+    /// A bar outlasts a change of the active controller, and ends if the next one does not repeat it.
+    private static final long BAR_MILLIS = 3_000;
+
+    private final BrokerMetadataPublisher broker;
+    private final ReplicaManager partitions;
+    private final Map<Path, DiskWatch> directories;
+    private final LongSupplier nowMillis;
+    private final Executor executor;
+    private final AtomicReference<Bar> bar = new AtomicReference<>(Bar.NONE);
+
+    private record Bar(Map<BrokerId, Set<TopicPartition>> replicas, long untilMillis) {
+        static final Bar NONE = new Bar(Map.of(), Long.MAX_VALUE);
+    }
+
+    /// @param executor runs one task at a time. A task may wait for the thread that follows the metadata
+    public LateDisks(
+            BrokerMetadataPublisher broker,
+            ReplicaManager partitions,
+            Map<Path, DiskWatch> directories,
+            LongSupplier nowMillis,
+            Executor executor) {
+        this.broker = broker;
+        this.partitions = partitions;
+        this.directories = new LinkedHashMap<>(directories);
+        this.nowMillis = nowMillis;
+        this.executor = executor;
+    }
+
+    @Override
+    public long metadataIndex() {
+        return broker.appliedIndex();
+    }
+
+    @Override
+    public List<DiskDelay> slowDirectories() {
+        var slow = new ArrayList<DiskDelay>();
+        directories.forEach((folder, watch) -> {
+            var verdict = watch.verdict();
+            state(verdict.state())
+                    .ifPresent(state -> slow.add(new DiskDelay(state, verdict.delayMillis(), partitions.in(folder))));
+        });
+        return slow;
+    }
+
+    private static Optional<DiskDelay.State> state(DiskHealth.State state) {
+        return switch (state) {
+            case PROMPT -> Optional.empty();
+            case SLOW -> Optional.of(DiskDelay.State.SLOW);
+            case LATE -> Optional.of(DiskDelay.State.LATE);
+            case RECOVERING -> Optional.of(DiskDelay.State.RECOVERING);
+        };
+    }
+
+    @Override
+    public void bar(Map<BrokerId, Set<TopicPartition>> replicas) {
+        var before = bar.getAndSet(new Bar(replicas, nowMillis.getAsLong() + BAR_MILLIS));
+        if (!before.replicas().equals(replicas)) {
+            applyBar();
+        }
+    }
+
+    private void applyBar() {
+        executor.execute(() -> broker.bar(bar.get().replicas()));
+    }
+
+    /// To be called after each look at the directories.
+    public void tick() {
+        var current = bar.get();
+        if (nowMillis.getAsLong() >= current.untilMillis() && bar.compareAndSet(current, Bar.NONE)) {
+            applyBar();
+        }
+        directories.forEach((folder, watch) -> {
+            if (watch.verdict().state() == DiskHealth.State.LATE) {
+                partitions.bypass(folder);
+            }
+        });
+    }
+}

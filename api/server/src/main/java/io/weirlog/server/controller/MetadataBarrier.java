@@ -1,0 +1,142 @@
+package io.weirlog.server.controller;
+
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.ControllerServiceGrpc;
+import io.weirlog.internal.v1.MetadataIndexRequest;
+import io.weirlog.internal.v1.MetadataIndexResponse;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.peer.NodeIdentity;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tells when this node's metadata include everything that anybody was told of: asks the active controller how far
+/// the metadata are, and waits until the feed has come there.
+///
+/// Those who come while a question is under way share the next one: its answer may be older than what they were
+/// told. Thread-safe.
+public final class MetadataBarrier {
+    private static final Duration CALL_MAX = Duration.ofSeconds(2);
+    private static final Duration FEED_MAX = Duration.ofSeconds(1);
+    /// The first controller asked may only know who the active one is.
+    private static final int CALLS_MAX = 2;
+
+    private static final Duration ANSWER_MAX = CALL_MAX.multipliedBy(CALLS_MAX);
+
+    private final NodeIdentity identity;
+    private final Controllers controllers;
+    private final NodeConnections connections;
+    private final IndexWaiters waiters;
+    private final Optional<Supplier<CompletableFuture<Long>>> own;
+    private boolean asking;
+    private @Nullable CompletableFuture<Long> next;
+
+    /// @param own asks this node's own member of the quorum, if it has one
+    public MetadataBarrier(
+            NodeIdentity identity,
+            Controllers controllers,
+            NodeConnections connections,
+            IndexWaiters waiters,
+            Optional<Supplier<CompletableFuture<Long>>> own) {
+        this.identity = identity;
+        this.controllers = controllers;
+        this.connections = connections;
+        this.waiters = waiters;
+        this.own = own;
+    }
+
+    /// Completes once this node has followed the metadata to where they were when this was called. Fails if nobody
+    /// knows that, or it takes too long.
+    public CompletableFuture<Void> reached() {
+        CompletableFuture<Long> answer;
+        synchronized (this) {
+            if (next == null) {
+                next = new CompletableFuture<>();
+            }
+            answer = next;
+        }
+        askNext();
+        return answer.thenCompose(index -> waiters.reached(index, FEED_MAX));
+    }
+
+    private void askNext() {
+        CompletableFuture<Long> answer;
+        synchronized (this) {
+            if (asking || next == null) {
+                return;
+            }
+            asking = true;
+            answer = next;
+            next = null;
+        }
+        // Without an end, all who come later would wait behind this question.
+        var _ = ask(CALLS_MAX)
+                .orTimeout(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((index, failure) -> {
+                    synchronized (this) {
+                        asking = false;
+                    }
+                    askNext();
+                    if (failure == null) {
+                        answer.complete(index);
+                    } else {
+                        answer.completeExceptionally(failure);
+                    }
+                });
+    }
+
+    private CompletableFuture<Long> ask(int callsLeft) {
+        if (own.isPresent() && controllers.active().equals(Optional.of(identity.nodeId()))) {
+            return own.get().get();
+        }
+        return call(controllers.candidate()).thenCompose(answer -> {
+            if (answer.hasIndex()) {
+                return CompletableFuture.completedFuture(answer.getIndex());
+            }
+            controllers.tell(
+                    answer.hasActiveNodeId() && answer.getActiveNodeId() >= 0
+                            ? Optional.of(new BrokerId(answer.getActiveNodeId()))
+                            : Optional.empty());
+            return callsLeft > 1
+                    ? ask(callsLeft - 1)
+                    : CompletableFuture.failedFuture(new IllegalStateException("no active controller answers"));
+        });
+    }
+
+    private CompletableFuture<MetadataIndexResponse> call(BrokerId node) {
+        var request = MetadataIndexRequest.newBuilder()
+                .setCaller(identity.callerTo(node))
+                .build();
+        var answer = new CompletableFuture<MetadataIndexResponse>();
+        try {
+            var stub = ControllerServiceGrpc.newStub(connections.channel(controllers.address(node)))
+                    .withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            // The client's call that is being served may end before: others wait for the answer, too.
+            Context.ROOT.run(() -> stub.metadataIndex(request, new StreamObserver<>() {
+                @Override
+                public void onNext(MetadataIndexResponse response) {
+                    answer.complete(response);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    answer.completeExceptionally(failure);
+                }
+
+                @Override
+                public void onCompleted() {
+                    answer.completeExceptionally(new IllegalStateException("it ended without an answer"));
+                }
+            }));
+        } catch (IllegalStateException e) {
+            // The node is stopping, or the controller was removed at this moment.
+            answer.completeExceptionally(e);
+        }
+        return answer;
+    }
+}

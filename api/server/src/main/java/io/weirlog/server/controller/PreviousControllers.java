@@ -1,0 +1,33 @@
+package io.weirlog.server.controller;
+
+import java.util.OptionalLong;
+
+/// What a controller knows of those that were active before it: whether brokers had the time to find them.
+final class PreviousControllers {
+    private final long sessionMillis;
+    private long sinceMillis;
+    private OptionalLong lastMillis = OptionalLong.empty();
+
+    /// @param sessionMillis of a broker; within a third of it nearly all find an active controller
+    PreviousControllers(long sessionMillis) {
+        this.sessionMillis = sessionMillis;
+    }
+
+    /// One is active now, this controller or another one.
+    void seen(long nowMillis) {
+        if (!isRecent(nowMillis)) {
+            sinceMillis = nowMillis;
+        }
+        lastMillis = OptionalLong.of(nowMillis);
+    }
+
+    private boolean isRecent(long nowMillis) {
+        return lastMillis.isPresent() && nowMillis - lastMillis.getAsLong() < sessionMillis;
+    }
+
+    /// Whether the brokers knew an active controller until just now. Otherwise all of them are still looking for
+    /// one.
+    boolean wasFound(long nowMillis) {
+        return isRecent(nowMillis) && lastMillis.getAsLong() - sinceMillis >= sessionMillis / 3;
+    }
+}

@@ -1,0 +1,80 @@
+package io.weirlog.server.controller;
+
+import io.weirlog.metadata.MetadataClient;
+import io.weirlog.metadata.MetadataUnavailableException;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.FeatureGate;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+
+/// Answers once this node's own image shows what was proposed: whoever asks this node next reads its own write.
+///
+/// What the cluster's feature level does not have yet is refused here ([FeatureGate]): the active controller may
+/// run a version that does not know it either.
+public final class ReadYourWritesClient implements MetadataClient {
+    private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
+    private final MetadataClient client;
+    private final IndexWaiters waiters;
+    private final IntSupplier featureLevel;
+
+    /// @param featureLevel that the cluster works at, as far as this node has heard
+    public ReadYourWritesClient(MetadataClient client, IndexWaiters waiters, IntSupplier featureLevel) {
+        this.client = client;
+        this.waiters = waiters;
+        this.featureLevel = featureLevel;
+    }
+
+    @Override
+    public CompletableFuture<MetadataReply> propose(MetadataCommand command) {
+        if (refusal(command).isEmpty()) {
+            return client.propose(command).thenCompose(this::shown);
+        }
+        // The level may have risen without this node having heard of it yet: a command that changes nothing tells
+        // where the metadata are.
+        return client.propose(new MetadataCommand.CheckState(new RequestId(UUID.randomUUID()), Optional.empty()))
+                .thenCompose(this::shown)
+                .thenCompose(_ -> refusal(command)
+                        .<CompletableFuture<MetadataReply>>map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> client.propose(command).thenCompose(this::shown)));
+    }
+
+    private Optional<MetadataReply> refusal(MetadataCommand command) {
+        return FeatureGate.refusal(featureLevel.getAsInt(), command).map(refusal -> refusal);
+    }
+
+    private CompletableFuture<MetadataReply> shown(MetadataReply reply) {
+        var index = index(reply);
+        if (index.isEmpty()) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        var behind = new MetadataUnavailableException(
+                "it is done at metadata index " + index.getAsLong() + ", but this node has not heard of it within "
+                        + WAIT_MAX,
+                false,
+                null);
+        return waiters.reached(index.getAsLong(), WAIT_MAX)
+                .thenApply(_ -> reply)
+                .exceptionallyCompose(_ -> CompletableFuture.failedFuture(behind));
+    }
+
+    private static OptionalLong index(MetadataReply reply) {
+        return switch (reply) {
+            case MetadataReply.TopicCreated created -> OptionalLong.of(created.index());
+            case MetadataReply.TopicDeleted deleted -> OptionalLong.of(deleted.index());
+            case MetadataReply.BrokerRegistered registered -> OptionalLong.of(registered.index());
+            case MetadataReply.IsrAltered altered -> OptionalLong.of(altered.index());
+            case MetadataReply.LeadersElected elected -> OptionalLong.of(elected.index());
+            case MetadataReply.Batch batch -> OptionalLong.of(batch.index());
+            case MetadataReply.ProducerIdsAllocated allocated -> OptionalLong.of(allocated.index());
+            case MetadataReply.Done done -> OptionalLong.of(done.index());
+            case MetadataReply.Rejected _ -> OptionalLong.empty();
+        };
+    }
+}

@@ -1,4 +1,0 @@
-package io.weirlog.server.coordinator;
-
-/// Says which request a reply belongs to. Means something to one machine only.
-public record RequestNumber(long value) {}

@@ -1,0 +1,18 @@
+package io.weirlog.server.explain;
+
+import io.weirlog.v1.FindingKind;
+import java.util.List;
+import java.util.Map;
+
+/// A finding in words.
+///
+/// @param cause empty if nobody knows, or if `what` says it
+/// @param commands for a shell
+/// @param about what it is about, for programs; see `weirlog.v1.Finding.about`
+public record FindingText(
+        FindingKind kind, String what, String cause, String remedy, List<String> commands, Map<String, String> about) {
+    public FindingText {
+        commands = List.copyOf(commands);
+        about = Map.copyOf(about);
+    }
+}

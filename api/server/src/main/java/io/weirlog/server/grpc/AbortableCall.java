@@ -1,0 +1,60 @@
+package io.weirlog.server.grpc;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+
+/// A call that another thread may end while its service still sends: what is sent after that goes nowhere.
+public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    private boolean ended;
+    private volatile boolean fromOutside;
+
+    public AbortableCall(ServerCall<Q, R> call) {
+        super(call);
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+        if (!ended) {
+            super.sendHeaders(headers);
+        }
+    }
+
+    @Override
+    public synchronized void sendMessage(R message) {
+        if (!ended) {
+            super.sendMessage(message);
+        }
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+        if (!ended) {
+            ended = true;
+            super.close(status, trailers);
+        }
+    }
+
+    /// Tells the client why.
+    public synchronized void end(Problem problem) {
+        if (!ended) {
+            fromOutside = true;
+            end(this, problem);
+        }
+    }
+
+    /// Whether the service does not know yet that the call is over.
+    public boolean wasEndedFromOutside() {
+        return fromOutside;
+    }
+
+    /// Ends any call so, from its own thread.
+    public static void end(ServerCall<?, ?> call, Problem problem) {
+        var reason = Problems.toStatus(problem);
+        var trailers = Status.trailersFromThrowable(reason);
+        call.close(reason.getStatus(), trailers == null ? new Metadata() : trailers);
+    }
+}

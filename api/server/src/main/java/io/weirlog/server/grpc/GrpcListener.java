@@ -1,0 +1,191 @@
+package io.weirlog.server.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerCredentials;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.weirlog.replication.execution.CallerRunsExecutor;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.listener.ClientListener;
+import io.weirlog.server.network.ClientThreads;
+import io.weirlog.server.network.InboundRequestLimiter;
+import io.weirlog.server.network.RequestDecoder;
+import io.weirlog.server.request.ConnectedClients;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The client port: gRPC with health checks and reflection, all behind the same limits.
+public final class GrpcListener implements ClientListener {
+    private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+    private static final int METADATA_BYTES_MAX = 16 * 1024;
+    /// Room in a message for everything that is not the batch.
+    private static final int ENVELOPE_BYTES = 64 * 1024;
+
+    /// A client that is silent for so long is asked whether it is there: one that has vanished without a word holds
+    /// partitions of its group as long as its connection counts as open.
+    private static final int CLIENT_ASKED_AFTER_SECONDS = 10;
+    /// A slow link has to bring what was sent before the question first.
+    private static final int CLIENT_ANSWER_SECONDS_MAX = 20;
+    /// A connection may open so many calls more than its address may have: these are told why they are refused.
+    /// Beyond, a client waits by itself until others have ended.
+    private static final int REFUSED_CALLS_MAX = 100;
+    /// Calls that are begun and cancelled at once cost work and count for nobody.
+    private static final int CANCELLED_CALLS_MAX = 20_000;
+
+    private static final int CANCELLED_CALLS_SECONDS = 10;
+
+    private final Server server;
+    private final LocalCalls local;
+    private final HealthStatusManager health = new HealthStatusManager();
+    private final ShutdownInterceptor endless = new ShutdownInterceptor();
+    private final OpenStreams streams;
+    private volatile boolean serving;
+
+    /// @param arrivals bounds what comes in, where `security` lets it see the connections
+    /// @param clients told of the connections
+    /// @param guards see each call, the last one first
+    /// @param streams those that the services hold open, also for clients of other brokers
+    public GrpcListener(
+            InetSocketAddress address,
+            ServerCredentials security,
+            InboundRequestLimiter arrivals,
+            NodeConfig.Limits limits,
+            ConnectedClients clients,
+            List<ServerInterceptor> guards,
+            List<ServerServiceDefinition> services,
+            OpenStreams streams,
+            ClientThreads threads,
+            Executor executor)
+            throws IOException {
+        this.streams = streams;
+        var builder = threads.serve(NettyServerBuilder.forAddress(address, security))
+                .executor(executor)
+                .callExecutor(new ByMethod())
+                .addStreamTracerFactory(arrivals)
+                .addTransportFilter(RequestOrigin.recognizing(ListenerNames.CLIENT, clients))
+                .maxConcurrentCallsPerConnection(limits.clients().callsPerAddressMax() + REFUSED_CALLS_MAX)
+                .maxRstFramesPerWindow(CANCELLED_CALLS_MAX, CANCELLED_CALLS_SECONDS)
+                .maxInboundMessageSize(limits.maxRequestBytes() + ENVELOPE_BYTES)
+                .maxInboundMetadataSize(METADATA_BYTES_MAX)
+                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .permitKeepAliveTime(10, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .keepAliveTime(CLIENT_ASKED_AFTER_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(CLIENT_ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        var readable = new RequestDecoder(Runtime.getRuntime().maxMemory());
+        for (var service :
+                List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), olderReflection())) {
+            var ending = ServerInterceptors.intercept(readable.guarded(service.bindService()), endless);
+            builder.addService(ServerInterceptors.intercept(ending, guards));
+        }
+        var gated = services.stream()
+                .map(readable::guarded)
+                .map(service -> ServerInterceptors.intercept(service, guards))
+                .map(service -> ServerInterceptors.intercept(service, new Gate()))
+                .toList();
+        gated.forEach(builder::addService);
+        server = builder.build().start();
+        local = new LocalCalls(gated, executor);
+        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
+    }
+
+    /// Reflection under its former name too: tools that are a few years old know no other.
+    @SuppressWarnings("deprecation")
+    private static BindableService olderReflection() {
+        return ProtoReflectionService.newInstance();
+    }
+
+    /// Lets calls in. Before, the port is known, but every call is told to try again.
+    @Override
+    public void serve() {
+        serving = true;
+        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
+    }
+
+    /// Turns calls away while the node is starting.
+    private final class Gate implements ServerInterceptor {
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            if (serving) {
+                return next.startCall(call, headers);
+            }
+            var refusal = Problems.toStatus(ServerProblems.starting());
+            var trailers = Status.trailersFromThrowable(refusal);
+            call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
+            return new ServerCall.Listener<>() {};
+        }
+    }
+
+    /// Appends never block, so they stay on the network's threads: one hand-over less for each. All else may wait for a
+    /// disk or for the metadata and gets the executor.
+    private static final class ByMethod implements ServerCallExecutorSupplier {
+        @Override
+        public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
+            var service = call.getMethodDescriptor().getServiceName();
+            return ProducerServiceGrpc.SERVICE_NAME.equals(service) ? CallerRunsExecutor::within : null;
+        }
+    }
+
+    /// To the same services, from this process.
+    public Channel local() {
+        return local.channel();
+    }
+
+    @Override
+    public int port() {
+        return server.getPort();
+    }
+
+    @Override
+    public void drain(Duration grace) {
+        streams.drain(grace);
+        takeNothingNew();
+    }
+
+    private void takeNothingNew() {
+        if (!server.isShutdown()) {
+            health.enterTerminalState();
+            endless.close();
+            server.shutdown();
+        }
+    }
+
+    @Override
+    public void close(Duration grace) {
+        takeNothingNew();
+        local.close();
+        try {
+            if (!server.awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS)) {
+                server.shutdownNow();
+                server.awaitTermination(5, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException e) {
+            server.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

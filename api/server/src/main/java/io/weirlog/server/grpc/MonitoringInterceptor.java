@@ -1,0 +1,83 @@
+package io.weirlog.server.grpc;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.network.ClientConnections;
+import io.weirlog.server.network.InboundRequest;
+import io.weirlog.server.request.AddressShares;
+import io.weirlog.server.request.RequestOrigin;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// Puts each call's [RequestOrigin] into its context, limits the open calls of each address, and measures the calls.
+public final class MonitoringInterceptor implements ServerInterceptor {
+    private final RequestMonitor watch;
+    private final AddressShares peers;
+
+    public MonitoringInterceptor(RequestMonitor watch, NodeConfig.Limits limits) {
+        this.watch = watch;
+        this.peers = new AddressShares(limits.clients().callsPerAddressMax());
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        var origin = RequestOrigin.of(call.getAttributes(), headers);
+        var client = Optional.of(origin.client());
+        if (!peers.tryTake(client, 1)) {
+            watch.callRefused();
+            return ClientConnections.refuse(call, "calls that one address has open (client.max.calls.per.address)");
+        }
+        var measured = watch.callOpened(call.getMethodDescriptor(), origin);
+        var over = new AtomicBoolean();
+        // A call may seem to end twice: a client can cancel it while it is being answered.
+        Consumer<Status.Code> ended = code -> {
+            if (over.compareAndSet(false, true)) {
+                peers.giveBack(client, 1);
+                measured.accept(code);
+            }
+        };
+        var arriving = Optional.ofNullable(InboundRequest.KEY.get());
+        var answering = new SimpleForwardingServerCall<>(call) {
+            volatile boolean closed;
+
+            @Override
+            public void close(Status status, Metadata trailers) {
+                closed = true;
+                arriving.ifPresent(InboundRequest::answered);
+                super.close(status, trailers);
+                ended.accept(status.getCode());
+            }
+        };
+        var context = Context.current().withValue(RequestOrigin.KEY, origin);
+        return new SimpleForwardingServerCallListener<>(Contexts.interceptCall(context, answering, headers, next)) {
+            @Override
+            public void onCancel() {
+                ended.accept(Status.Code.CANCELLED);
+                super.onCancel();
+            }
+
+            // gRPC closes a call by itself whose message cannot be read, and then tells the service that it has
+            // ended well. A stream would live on without its client, and so would its member of a group.
+            @Override
+            public void onComplete() {
+                if (answering.closed) {
+                    super.onComplete();
+                } else {
+                    ended.accept(Status.Code.UNKNOWN);
+                    super.onCancel();
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,212 @@
+package io.weirlog.server.grpc.admin;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.AccessDecision;
+import io.weirlog.metadata.access.AccessExplanation;
+import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.access.HostPattern;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.Quota;
+import io.weirlog.metadata.access.ResourcePattern;
+import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.metadata.core.AccessChecks;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.security.AccessTranslation;
+import io.weirlog.server.security.FixedRights;
+import io.weirlog.v1.AclRule;
+import io.weirlog.v1.ExplainAccessRequest;
+import io.weirlog.v1.ExplainAccessResponse;
+import io.weirlog.v1.ListQuotasRequest;
+import io.weirlog.v1.ListQuotasResponse;
+import io.weirlog.v1.ListRulesRequest;
+import io.weirlog.v1.ListRulesResponse;
+import io.weirlog.v1.ListTokensRequest;
+import io.weirlog.v1.ListTokensResponse;
+import io.weirlog.v1.ListUsersRequest;
+import io.weirlog.v1.ListUsersResponse;
+import io.weirlog.v1.QuotaSubject;
+import io.weirlog.v1.SubjectQuota;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Tells who may do what. Credentials stay here: what is told of them is that they are there.
+final class AccessLists {
+    private final TopicLookup metadata;
+
+    AccessLists(TopicLookup metadata) {
+        this.metadata = metadata;
+    }
+
+    void users(ListUsersRequest request, StreamObserver<ListUsersResponse> response) {
+        var image = metadata.image();
+        var rest = image.access().users().stream().filter(user -> user.user().compareTo(request.getPageToken()) > 0);
+        answer(request.getPageSize(), response, () -> {
+            var page = Page.of(rest, request.getPageSize(), UserCredentials::user);
+            return ListUsersResponse.newBuilder()
+                    .addAllUsers(page.items().stream()
+                            .map(AccessTranslation::summary)
+                            .toList())
+                    .setNextPageToken(page.nextToken())
+                    .setMetadataIndex(image.index())
+                    .build();
+        });
+    }
+
+    void tokens(ListTokensRequest request, StreamObserver<ListTokensResponse> response) {
+        var image = metadata.image();
+        var rest = image.access().tokens().stream().filter(token -> token.id().compareTo(request.getPageToken()) > 0);
+        answer(request.getPageSize(), response, () -> {
+            var page = Page.of(rest, request.getPageSize(), AccessToken::id);
+            return ListTokensResponse.newBuilder()
+                    .addAllTokens(page.items().stream()
+                            .map(AccessTranslation::summary)
+                            .toList())
+                    .setNextPageToken(page.nextToken())
+                    .setMetadataIndex(image.index())
+                    .build();
+        });
+    }
+
+    void rules(ListRulesRequest request, StreamObserver<ListRulesResponse> response) {
+        var image = metadata.image();
+        var rules = request.hasPrincipal()
+                ? image.access().rules(request.getPrincipal()).stream()
+                : image.access().rules();
+        answer(request.getPageSize(), response, () -> {
+            var last = last(request.getPageToken(), AclRule.parser()).map(AccessTranslation::rule);
+            var page = Page.of(
+                    behind(rules, last, Function.identity()),
+                    request.getPageSize(),
+                    rule -> token(AccessTranslation.rule(rule).toByteString()));
+            return ListRulesResponse.newBuilder()
+                    .addAllRules(AccessTranslation.aclRules(page.items()))
+                    .setNextPageToken(page.nextToken())
+                    .setMetadataIndex(image.index())
+                    .build();
+        });
+    }
+
+    void quotas(ListQuotasRequest request, StreamObserver<ListQuotasResponse> response) {
+        var image = metadata.image();
+        var quotas = image.access().quotas().stream();
+        answer(request.getPageSize(), response, () -> {
+            var last = last(request.getPageToken(), QuotaSubject.parser()).map(AccessTranslation::entity);
+            var page = Page.of(
+                    behind(quotas, last, Quota::entity),
+                    request.getPageSize(),
+                    quota -> token(AccessTranslation.subject(quota.entity()).toByteString()));
+            return ListQuotasResponse.newBuilder()
+                    .addAllQuotas(page.items().stream()
+                            .map(quota -> SubjectQuota.newBuilder()
+                                    .setSubject(AccessTranslation.subject(quota.entity()))
+                                    .putAllLimits(AccessTranslation.limitTexts(quota.limits()))
+                                    .build())
+                            .toList())
+                    .setNextPageToken(page.nextToken())
+                    .setMetadataIndex(image.index())
+                    .build();
+        });
+    }
+
+    /// @param listing makes the page, or throws [IllegalArgumentException] for a token that is none
+    private static <R> void answer(int pageSize, StreamObserver<R> response, Supplier<R> listing) {
+        var problem = Page.sizeProblem(pageSize);
+        if (problem.isPresent()) {
+            MetadataRequests.fail(response, problem.get());
+            return;
+        }
+        R page;
+        try {
+            page = listing.get();
+        } catch (IllegalArgumentException e) {
+            MetadataRequests.fail(
+                    response, ServerProblems.invalidRequest("`page_token` is not the one of the page before"));
+            return;
+        }
+        MetadataRequests.answer(response, page);
+    }
+
+    private static <T, K extends Comparable<K>> Stream<T> behind(
+            Stream<T> items, Optional<K> last, Function<T, K> key) {
+        return last.isEmpty() ? items : items.filter(item -> key.apply(item).compareTo(last.get()) > 0);
+    }
+
+    private static String token(ByteString last) {
+        return Base64.getUrlEncoder().encodeToString(last.toByteArray());
+    }
+
+    /// The last item of the page before, if there was one.
+    private static <M> Optional<M> last(String pageToken, Parser<M> parser) {
+        if (pageToken.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(parser.parseFrom(Base64.getUrlDecoder().decode(pageToken)));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("no page token", e);
+        }
+    }
+
+    /// @throws IllegalArgumentException if nobody could ask that of a broker
+    static AccessExplanation explained(MetadataImage image, ExplainAccessRequest request) {
+        var resource = ResourcePattern.literal(
+                AccessTranslation.resourceType(request.getResourceType()), request.getResource());
+        var operation = AccessTranslation.operation(request.getOperation());
+        var asked = new AccessRule(resource, request.getPrincipal(), HostPattern.ANY, operation, true);
+        AccessChecks.problem(asked).ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
+        if (operation == Operation.ALL) {
+            throw new IllegalArgumentException("`operation` is one of those that ALL stands for");
+        }
+        return image.access()
+                .decisions()
+                .explain(
+                        request.getPrincipal(),
+                        AccessTranslation.address(request.getHost()),
+                        operation,
+                        resource.type(),
+                        resource.name());
+    }
+
+    /// @param request one that can be explained
+    static FixedRights.Verdict verdict(FixedRights fixed, ExplainAccessRequest request) {
+        return fixed.verdict(
+                request.getPrincipal(),
+                AccessTranslation.operation(request.getOperation()),
+                AccessTranslation.resourceType(request.getResourceType()),
+                request.getResource());
+    }
+
+    /// @throws IllegalArgumentException if nobody could ask that of a broker
+    static ExplainAccessResponse explanation(MetadataImage image, FixedRights fixed, ExplainAccessRequest request) {
+        var explained = explained(image, request);
+        var verdict = verdict(fixed, request);
+        if (verdict != FixedRights.Verdict.OPEN) {
+            return ExplainAccessResponse.newBuilder()
+                    .setAllowed(verdict == FixedRights.Verdict.ALLOWED)
+                    .setMetadataIndex(image.index())
+                    .build();
+        }
+        var answer = ExplainAccessResponse.newBuilder()
+                .addAllDenials(AccessTranslation.aclRules(explained.denials()))
+                .addAllElsewhere(AccessTranslation.aclRules(explained.elsewhere()))
+                .setMetadataIndex(image.index());
+        explained.missing().map(AccessTranslation::rule).ifPresent(answer::setMissing);
+        switch (explained.decision()) {
+            case AccessDecision.Allowed(var by) -> answer.setAllowed(true).setDecidedBy(AccessTranslation.rule(by));
+            case AccessDecision.Denied(var by) ->
+                by.map(AccessTranslation::rule).ifPresent(answer::setDecidedBy);
+        }
+        return answer.build();
+    }
+}

@@ -1,0 +1,181 @@
+package io.weirlog.server.grpc.admin;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.server.InternalTopicRules;
+import io.weirlog.server.explain.ClusterCauses;
+import io.weirlog.server.explain.ClusterFinding;
+import io.weirlog.server.explain.DamageWords;
+import io.weirlog.server.explain.LeaderlessPartitions;
+import io.weirlog.server.explain.PartitionCauses;
+import io.weirlog.server.explain.PartitionWords;
+import io.weirlog.server.explain.Since;
+import io.weirlog.server.explain.Snapshot;
+import io.weirlog.v1.HealthProblem;
+import io.weirlog.v1.HealthProblemKind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// What is wrong with a cluster, counted: what [ClusterCauses] and [PartitionCauses] find one by one.
+final class ClusterHealth {
+    private static final int NAMED_MAX = 10;
+    /// How many partitions without a leader are told one by one why they have none.
+    static final int EXPLAINED_MAX = 10;
+
+    private final Snapshot snapshot;
+    private final Instant now;
+    private final List<ClusterFinding> findings;
+    private final List<HealthProblem> problems = new ArrayList<>();
+
+    private ClusterHealth(Snapshot snapshot, Instant now) {
+        this.snapshot = snapshot;
+        this.now = now;
+        this.findings = ClusterCauses.of(snapshot, now);
+    }
+
+    /// @param snapshot with the logs of [LeaderlessPartitions]
+    /// @return the worst first
+    static List<HealthProblem> problems(Snapshot snapshot, Instant now) {
+        var health = new ClusterHealth(snapshot, now);
+        if (!snapshot.hasActiveController()) {
+            health.add(
+                    HealthProblemKind.HEALTH_PROBLEM_KIND_NO_ACTIVE_CONTROLLER,
+                    1,
+                    "no controller leads: nothing of the metadata can be changed");
+        }
+        health.addLeaderless();
+        health.addReported();
+        health.addReplicas();
+        return health.problems;
+    }
+
+    private void addLeaderless() {
+        var explained = LeaderlessPartitions.in(snapshot.image(), EXPLAINED_MAX).stream()
+                .flatMap(id -> LeaderlessPartitions.finding(snapshot, id).stream())
+                .flatMap(one -> Stream.concat(
+                        Stream.of(one.partition() + ": " + PartitionWords.reason(one)),
+                        PartitionWords.logs(one).stream().map(line -> "  " + line)));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_LEADERLESS_PARTITIONS,
+                "partition has no leader",
+                "partitions have no leader",
+                partitions(snapshot.image(), partition -> partition.leader().isEmpty()),
+                Stream.concat(explained, Stream.of(PartitionWords.ELECT)).toList());
+    }
+
+    private void addReported() {
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_FAILED_DIRECTORIES,
+                "data directory is out of service",
+                "data directories are out of service",
+                found(ClusterFinding.DirectoryFailed.class, one -> "broker " + one.broker() + ": " + one.directory()));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_LATE_DIRECTORIES,
+                "directory is on a disk that hangs or is too slow",
+                "directories are on disks that hang or are too slow",
+                found(ClusterFinding.DirectoryLate.class, one -> "broker " + one.broker() + ": " + one.directory()));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_FULL_DIRECTORIES,
+                "data directory takes no appends, since no more than disk.reserve is left",
+                "data directories take no appends, since no more than disk.reserve is left",
+                found(ClusterFinding.DirectoryFull.class, one -> "broker " + one.broker() + ": " + one.directory()));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_LOADING_GROUPS,
+                "broker does not serve all consumer groups yet",
+                "brokers do not serve all consumer groups yet",
+                found(
+                        ClusterFinding.GroupsLoading.class,
+                        one -> "broker " + one.broker() + ": " + one.partitions()
+                                + (one.partitions() == 1 ? " partition" : " partitions") + " of __offsets, for "
+                                + one.since()
+                                        .map(Since::at)
+                                        .map(begun -> Duration.between(begun, now))
+                                        .orElse(Duration.ZERO)
+                                        .toSeconds()
+                                + " s"));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_SILENT_BROKERS,
+                "broker is in service, but did not say how it is doing",
+                "brokers are in service, but did not say how they are doing",
+                found(ClusterFinding.Silent.class, one -> "broker " + one.broker()));
+    }
+
+    private <F extends ClusterFinding> List<String> found(Class<F> kind, Function<F, String> name) {
+        return findings.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .map(name)
+                .toList();
+    }
+
+    private void addReplicas() {
+        var damaged = PartitionCauses.damaged(snapshot);
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_DAMAGED_REPLICAS,
+                "replica is damaged",
+                "replicas are damaged",
+                damaged.stream()
+                        .map(one -> one.partition() + " on broker " + one.replica())
+                        .toList(),
+                damaged.stream().limit(EXPLAINED_MAX).map(DamageWords::line).toList());
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_FLAPPING_REPLICAS,
+                "broker has replicas that leave the in-sync sets and join them again and again",
+                "brokers have replicas that leave the in-sync sets and join them again and again",
+                found(ClusterFinding.ReplicasFlap.class, one -> "broker " + one.broker() + " with " + one.replicas()));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_UNDER_REPLICATED_PARTITIONS,
+                "partition has replicas that are not in sync",
+                "partitions have replicas that are not in sync",
+                partitions(snapshot.image(), PartitionCauses::isUnderReplicated));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_INCOMPLETE_INTERNAL_TOPICS,
+                "internal topic is less replicated than the cluster allows",
+                "internal topics are less replicated than the cluster allows",
+                InternalTopicRules.topics(snapshot.image()).stream()
+                        .flatMap(topic -> InternalTopicRules.shortfall(snapshot.image(), topic).stream())
+                        .toList());
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_FENCED_BROKERS,
+                "broker is out of service",
+                "brokers are out of service",
+                found(ClusterFinding.OutOfService.class, one -> "broker " + one.broker()));
+    }
+
+    private static List<String> partitions(MetadataImage image, Predicate<PartitionImage> condition) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(condition)
+                        .map(partition -> topic.name() + "-" + partition.partition()))
+                .toList();
+    }
+
+    private void add(HealthProblemKind kind, String singular, String plural, List<String> named) {
+        add(kind, singular, plural, named, List.of());
+    }
+
+    /// @param details lines of their own
+    private void add(HealthProblemKind kind, String singular, String plural, List<String> named, List<String> details) {
+        if (!named.isEmpty()) {
+            var first = String.join(", ", named.subList(0, Math.min(NAMED_MAX, named.size())));
+            var what = named.size() == 1 ? singular : plural;
+            var message = new StringBuilder(named.size() + " " + what + ": " + first);
+            message.append(named.size() > NAMED_MAX ? ", ..." : "");
+            details.forEach(line -> message.append("\n  ").append(line));
+            add(kind, named.size(), message.toString());
+        }
+    }
+
+    private void add(HealthProblemKind kind, int count, String message) {
+        problems.add(HealthProblem.newBuilder()
+                .setKind(kind)
+                .setCount(count)
+                .setMessage(message)
+                .build());
+    }
+}

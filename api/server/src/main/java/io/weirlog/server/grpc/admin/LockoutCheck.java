@@ -1,0 +1,53 @@
+package io.weirlog.server.grpc.admin;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.AccessDecision;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourcePattern;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.server.request.ClientIdentity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.UUID;
+
+/// Finds changes of the rules that their author could not take back.
+final class LockoutCheck {
+    private LockoutCheck() {}
+
+    /// Whether the rules let `author` change rules now, and would not afterwards. Nobody is locked out who has shown no
+    /// name, or may not change rules now: then the right to do so does not come from the rules.
+    static boolean follows(MetadataImage image, AccessRequest.AlterRules change, ClientIdentity author) {
+        return switch (author.principal()) {
+            case ClientIdentity.Principal.Anonymous() -> false;
+            case ClientIdentity.Principal.Certificate _, ClientIdentity.Principal.User _ -> {
+                var command = new MetadataCommand.AlterAccess(new RequestId(UUID.randomUUID()), change);
+                var after = MetadataMachine.apply(image.state(), image.index() + 1, command)
+                        .state()
+                        .access();
+                var address = address(author);
+                var name = author.principalName();
+                yield mayChangeRules(image.access(), name, address) && !mayChangeRules(after, name, address);
+            }
+        };
+    }
+
+    private static boolean mayChangeRules(AccessImage access, String principal, Optional<InetAddress> address) {
+        return access.decisions()
+                        .explain(
+                                principal, address, Operation.ALTER, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)
+                        .decision()
+                instanceof AccessDecision.Allowed;
+    }
+
+    private static Optional<InetAddress> address(ClientIdentity author) {
+        return author.address()
+                .filter(InetSocketAddress.class::isInstance)
+                .map(address -> ((InetSocketAddress) address).getAddress());
+    }
+}

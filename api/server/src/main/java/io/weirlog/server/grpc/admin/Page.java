@@ -1,0 +1,35 @@
+package io.weirlog.server.grpc.admin;
+
+import io.weirlog.server.ServerProblems;
+import io.weirlog.v1.Problem;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// A part of a list. Its token names the last item, so that pages stay right while items come and go.
+///
+/// @param nextToken empty on the last page
+record Page<T>(List<T> items, String nextToken) {
+    private static final int SIZE_DEFAULT = 500;
+    private static final int SIZE_MAX = 5_000;
+
+    /// Why there is no page of that size.
+    static Optional<Problem> sizeProblem(int size) {
+        return size < 0 || size > SIZE_MAX
+                ? Optional.of(ServerProblems.invalidRequest("`page_size` must be between 0 and " + SIZE_MAX))
+                : Optional.empty();
+    }
+
+    /// @param rest the items behind the page before, in order
+    /// @param size 0 for the usual one
+    static <T> Page<T> of(Stream<T> rest, int size, Function<T, String> token) {
+        int itemsMax = size == 0 ? SIZE_DEFAULT : size;
+        var items = rest.limit(itemsMax + 1L).toList();
+        if (items.size() <= itemsMax) {
+            return new Page<>(items, "");
+        }
+        var page = items.subList(0, itemsMax);
+        return new Page<>(page, token.apply(page.getLast()));
+    }
+}

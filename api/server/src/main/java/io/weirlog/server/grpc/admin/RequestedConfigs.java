@@ -1,0 +1,126 @@
+package io.weirlog.server.grpc.admin;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.command.MetadataCommand.CreateTopic;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.ConfigRules;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.LenientConfigs;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.v1.AlterTopicRequest;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.Problem;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Turns the configs of a request into those of a metadata command.
+///
+/// From [Feature#LENIENT_CONFIGS] on the metadata machine accepts what Kafka accepts. This class then applies the
+/// stricter checks to requests that do not ask for `lenient_configs`.
+final class RequestedConfigs {
+    private final MetadataImage image;
+    private final NodeConfig.NewTopics defaults;
+
+    RequestedConfigs(MetadataImage image, NodeConfig.NewTopics defaults) {
+        this.image = image;
+        this.defaults = defaults;
+    }
+
+    private boolean machineIsLenient() {
+        return Feature.LENIENT_CONFIGS.isIn(image.featureLevel());
+    }
+
+    Optional<Problem> problem(CreateTopicRequest request, CreateTopic command) {
+        var topic = command.topic();
+        var bare = new NewTopic(
+                topic.name(),
+                topic.topicId(),
+                topic.partitions(),
+                topic.replicationFactor(),
+                topic.replicas(),
+                Map.of());
+        return refusal(
+                topic.name(),
+                new CreateTopic(command.requestId(), bare),
+                problems(request.getConfigsMap(), request.getLenientConfigs(), topic.replicationFactor()));
+    }
+
+    Optional<Problem> problem(AlterTopicRequest request, AlterTopicConfigs command) {
+        int factor = image.topic(request.getName())
+                .map(TopicImage::replicationFactor)
+                .orElse(0);
+        var problems = problems(request.getSetConfigsMap(), request.getLenientConfigs(), factor);
+        request.getDeleteConfigsList().stream()
+                .filter(name ->
+                        machineIsLenient() && !LenientConfigs.withoutEffect().containsKey(name))
+                .forEach(
+                        name -> TopicConfigs.unknown(name, image.featureLevel()).ifPresent(problems::add));
+        var bare = new AlterTopicConfigs(command.requestId(), command.topic(), Map.of(), Set.of());
+        return refusal(request.getName(), bare, problems);
+    }
+
+    private List<String> problems(Map<String, String> configs, boolean lenient, int replicationFactor) {
+        var problems = new ArrayList<String>();
+        if (machineIsLenient() && lenient) {
+            new TreeMap<>(configs)
+                    .forEach(
+                            (name, value) -> LenientConfigs.problem(name, value).ifPresent(problems::add));
+        } else if (machineIsLenient()) {
+            // The factor is below 1 if it is illegal or the topic is unknown. The machine reports both.
+            problems.addAll(ConfigRules.strictProblems(
+                    configs, replicationFactor < 1 ? Integer.MAX_VALUE : replicationFactor, image.featureLevel()));
+        }
+        return problems;
+    }
+
+    /// @param bare the command without its configs, so that the refusal names its other problems too
+    private Optional<Problem> refusal(String topic, MetadataCommand bare, List<String> problems) {
+        return problems.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Rejections.problem(ConfigRules.rejection(image.dryRun(bare), problems), topic));
+    }
+
+    /// The configs to store for a new topic, with this node's defaults.
+    Map<String, String> ofNewTopic(CreateTopicRequest request, int replicationFactor) {
+        return defaults.stored(request.getConfigsMap(), replicationFactor, image.featureLevel());
+    }
+
+    /// A deleted config gets the value that a new topic would have. The built-in default may be less safe.
+    AlterTopicConfigs command(RequestId requestId, AlterTopicRequest request) {
+        var set = new HashMap<>(request.getSetConfigsMap());
+        var deleted = new HashSet<>(request.getDeleteConfigsList());
+        var defaultsHere = image.topic(request.getName())
+                .map(TopicImage::replicationFactor)
+                .map(defaults::configs)
+                .orElseGet(defaults::configs);
+        for (var name : request.getDeleteConfigsList()) {
+            var value = defaultsHere.get(name);
+            if (request.containsSetConfigs(name) || !TopicConfigs.keys().containsKey(name)) {
+                continue; // The machine refuses a config that is both set and deleted.
+            }
+            if (!machineIsLenient()) {
+                if (value != null) {
+                    deleted.remove(name);
+                    set.put(name, value);
+                }
+            } else if (value == null) {
+                deleted.add(TopicConfigs.inherited(name));
+            } else {
+                set.put(TopicConfigs.inherited(name), value);
+            }
+        }
+        return new AlterTopicConfigs(requestId, new TopicRef.ByName(request.getName()), set, deleted);
+    }
+}

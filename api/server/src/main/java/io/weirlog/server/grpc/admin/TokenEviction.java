@@ -1,0 +1,26 @@
+package io.weirlog.server.grpc.admin;
+
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.core.MetadataLimits;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+
+/// Makes room for new tokens. Expired ones stay in the list, where they explain why a program is refused, until their
+/// places are needed: programs that create a token for each run would fill it up.
+final class TokenEviction {
+    /// So many may be created at the same time, by several brokers that revoke the same one.
+    private static final int SPARE = 100;
+
+    private TokenEviction() {}
+
+    /// The expired token that has to go before there is another one.
+    static Optional<AccessToken> inTheWay(AccessImage access, Instant now) {
+        return access.tokens().size() < MetadataLimits.TOKENS_MAX - SPARE
+                ? Optional.empty()
+                : access.tokens().stream()
+                        .filter(token -> !now.isBefore(token.expiresAt()))
+                        .min(Comparator.comparing(AccessToken::expiresAt));
+    }
+}

@@ -1,0 +1,79 @@
+package io.weirlog.server.grpc.admin;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.v1.ConfigEntry;
+import io.weirlog.v1.Partition;
+import io.weirlog.v1.Topic;
+import io.weirlog.v1.TopicSummary;
+
+/// Describes topics: the metadata, and beside them what this broker's own replicas know.
+final class TopicDescriptions {
+    private final TopicLookup topics;
+    private final ReplicaManager partitions;
+
+    TopicDescriptions(TopicLookup topics, ReplicaManager partitions) {
+        this.topics = topics;
+        this.partitions = partitions;
+    }
+
+    Topic describe(TopicImage topic) {
+        return describe(topic, 0, Integer.MAX_VALUE);
+    }
+
+    /// @param skip partitions to leave out before the first
+    /// @param max partitions to describe
+    Topic describe(TopicImage topic, int skip, int max) {
+        var description = Topic.newBuilder()
+                .setName(topic.name())
+                .setTopicId(TopicLookup.bytes(topic.id()))
+                .setPartitionCount(topic.partitions().size());
+        topic.partitions().stream()
+                .skip(skip)
+                .limit(max)
+                .forEach(partition -> description.addPartitions(describe(topic, partition)));
+        for (var config : TopicConfigs.effective(topic.configs()).entries()) {
+            description.addConfigs(ConfigEntry.newBuilder()
+                    .setKey(config.key().name())
+                    .setValue(config.value())
+                    .setOverridden(config.explicit()));
+        }
+        return description.build();
+    }
+
+    private Partition describe(TopicImage topic, PartitionImage partition) {
+        var description = Partition.newBuilder()
+                .setPartition(partition.partition())
+                .setLeaderEpoch(partition.leaderEpoch().value())
+                .setPartitionEpoch(partition.partitionEpoch());
+        topics.leader(partition).ifPresent(description::setLeader);
+        partition.replicas().forEach(replica -> description.addReplicas(replica.value()));
+        partition.inSyncReplicas().forEach(replica -> description.addInSyncReplicas(replica.value()));
+        description
+                .addAllAddingReplicas(TopicChanges.numbers(partition.addingReplicas()))
+                .addAllRemovingReplicas(TopicChanges.numbers(partition.removingReplicas()));
+        var view = partitions.view(new TopicPartition(topic.id(), partition.partition()));
+        if (view.isPresent() && view.get() instanceof PartitionView.Leading leading) {
+            description
+                    .setLogStartOffset(leading.log().logStartOffset().value())
+                    .setHighWatermark(leading.highWatermark().value())
+                    .setLogEndOffset(leading.log().logEndOffset().value())
+                    .setSizeBytes(leading.log().sizeBytes());
+        }
+        return description.build();
+    }
+
+    static TopicSummary summarize(TopicImage topic) {
+        return TopicSummary.newBuilder()
+                .setName(topic.name())
+                .setTopicId(TopicLookup.bytes(topic.id()))
+                .setPartitions(topic.partitions().size())
+                .setReplicationFactor(topic.partitions().get(0).replicas().size())
+                .build();
+    }
+}

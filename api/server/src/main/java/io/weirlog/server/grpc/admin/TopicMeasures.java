@@ -1,0 +1,182 @@
+package io.weirlog.server.grpc.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.TopicId;
+import io.weirlog.internal.v1.ObserveBrokerResponse;
+import io.weirlog.internal.v1.Observed;
+import io.weirlog.internal.v1.TopicObservation;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.explain.PartitionCauses;
+import io.weirlog.server.grpc.auth.CallRights;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.status.BrokerObservations;
+import io.weirlog.v1.MeasureTopicsRequest;
+import io.weirlog.v1.MeasureTopicsResponse;
+import io.weirlog.v1.TopicMeasure;
+import io.weirlog.v1.TopicOrder;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/// Puts together what each broker measures of the topics that it leads partitions of.
+final class TopicMeasures {
+    private static final int PAGE_SIZE_DEFAULT = 100;
+    private static final int PAGE_SIZE_MAX = 1_000;
+    private static final int ID_BYTES = 16;
+
+    private static final Comparator<TopicMeasure> BY_NAME = Comparator.comparing(TopicMeasure::getTopic);
+
+    private final TopicLookup topics;
+    private final BrokerObservations brokers;
+    /// As of the latest look: most topics are the same at the next one.
+    private volatile Map<TopicId, Troubled> troubled = Map.of();
+
+    /// How many partitions of a topic have problems.
+    private record Troubled(TopicImage topic, int leaderless, int underReplicated) {
+        static Troubled of(TopicImage topic) {
+            int leaderless = 0;
+            int underReplicated = 0;
+            for (var partition : topic.partitions()) {
+                leaderless += partition.leader().isEmpty() ? 1 : 0;
+                underReplicated += PartitionCauses.isUnderReplicated(partition) ? 1 : 0;
+            }
+            return new Troubled(topic, leaderless, underReplicated);
+        }
+    }
+
+    TopicMeasures(TopicLookup topics, BrokerObservations brokers) {
+        this.topics = topics;
+        this.brokers = brokers;
+    }
+
+    void measure(MeasureTopicsRequest request, StreamObserver<MeasureTopicsResponse> response) {
+        if (request.getPageSize() < 0 || request.getPageSize() > PAGE_SIZE_MAX || request.getSkip() < 0) {
+            MetadataRequests.fail(
+                    response,
+                    ServerProblems.invalidRequest(
+                            "`page_size` must be between 0 and " + PAGE_SIZE_MAX + ", and `skip` at least 0"));
+            return;
+        }
+        if (request.getOrder() == TopicOrder.UNRECOGNIZED) {
+            MetadataRequests.fail(
+                    response, ServerProblems.invalidRequest("there is no `order` " + request.getOrderValue()));
+            return;
+        }
+        var image = topics.image();
+        var rights = CallRights.current();
+        MetadataRequests.answerWhen(
+                brokers.askAll(image, Observed.OBSERVED_TOPICS),
+                response,
+                answers -> MetadataRequests.answer(response, page(image, rights, request, answers)));
+    }
+
+    /// Of all topics, by their ids. An image has the same objects as the one before for all that has not changed.
+    @SuppressWarnings("ReferenceEquality") // To compare all partitions would cost what this saves.
+    private Map<TopicId, Troubled> troubled(MetadataImage image) {
+        var known = troubled;
+        var now = new HashMap<TopicId, Troubled>();
+        for (var topic : image.topics()) {
+            var before = known.get(topic.id());
+            now.put(topic.id(), before != null && before.topic == topic ? before : Troubled.of(topic));
+        }
+        troubled = now;
+        return now;
+    }
+
+    private MeasureTopicsResponse page(
+            MetadataImage image,
+            CallRights rights,
+            MeasureTopicsRequest request,
+            BrokerFanOut.Answers<ObserveBrokerResponse> answers) {
+        var observed = sums(answers);
+        var wanted = request.getNameContains();
+        var wantedInLowerCase = wanted.toLowerCase(Locale.ROOT);
+        var found = troubled(image).values().stream()
+                .filter(one -> one.topic.name().toLowerCase(Locale.ROOT).contains(wantedInLowerCase)
+                        && rights.seesTopic(one.topic.name()))
+                .map(one -> measure(one, observed.getOrDefault(one.topic.id(), TopicObservation.getDefaultInstance())))
+                .sorted(Comparator.comparing(
+                                (TopicMeasure topic) -> !topic.getTopic().equals(wanted))
+                        .thenComparing(order(request.getOrder())))
+                .toList();
+        return MeasureTopicsResponse.newBuilder()
+                .addAllTopics(found.stream()
+                        .skip(request.getSkip())
+                        .limit(request.getPageSize() == 0 ? PAGE_SIZE_DEFAULT : request.getPageSize())
+                        .toList())
+                .setTotal(found.size())
+                .setSum(found.stream().reduce(TopicMeasure.getDefaultInstance(), TopicMeasures::sum))
+                .addAllSilentBrokers(ObservationCalls.numbers(answers.silent()))
+                .build();
+    }
+
+    private static Map<TopicId, TopicObservation> sums(BrokerFanOut.Answers<ObserveBrokerResponse> answers) {
+        var sums = new HashMap<TopicId, TopicObservation>();
+        answers.given().values().stream()
+                .flatMap(answer -> answer.getTopicsList().stream())
+                .filter(topic -> topic.getTopicId().size() == ID_BYTES)
+                .forEach(topic ->
+                        sums.merge(TopicId.fromBytes(topic.getTopicId().toByteArray()), topic, TopicMeasures::sum));
+        return sums;
+    }
+
+    private static TopicObservation sum(TopicObservation one, TopicObservation other) {
+        return TopicObservation.newBuilder()
+                .setSizeBytes(one.getSizeBytes() + other.getSizeBytes())
+                .setRecordsWrittenPerSecond(one.getRecordsWrittenPerSecond() + other.getRecordsWrittenPerSecond())
+                .setBytesWrittenPerSecond(one.getBytesWrittenPerSecond() + other.getBytesWrittenPerSecond())
+                .setBytesReadPerSecond(one.getBytesReadPerSecond() + other.getBytesReadPerSecond())
+                .build();
+    }
+
+    private static TopicMeasure sum(TopicMeasure one, TopicMeasure other) {
+        return TopicMeasure.newBuilder()
+                .setPartitions(one.getPartitions() + other.getPartitions())
+                .setLeaderlessPartitions(one.getLeaderlessPartitions() + other.getLeaderlessPartitions())
+                .setUnderReplicatedPartitions(one.getUnderReplicatedPartitions() + other.getUnderReplicatedPartitions())
+                .setSizeBytes(one.getSizeBytes() + other.getSizeBytes())
+                .setRecordsWrittenPerSecond(one.getRecordsWrittenPerSecond() + other.getRecordsWrittenPerSecond())
+                .setBytesWrittenPerSecond(one.getBytesWrittenPerSecond() + other.getBytesWrittenPerSecond())
+                .setBytesReadPerSecond(one.getBytesReadPerSecond() + other.getBytesReadPerSecond())
+                .build();
+    }
+
+    private static TopicMeasure measure(Troubled counted, TopicObservation observed) {
+        return TopicMeasure.newBuilder()
+                .setTopic(counted.topic.name())
+                .setPartitions(counted.topic.partitions().size())
+                .setReplicationFactor(counted.topic.replicationFactor())
+                .setLeaderlessPartitions(counted.leaderless)
+                .setUnderReplicatedPartitions(counted.underReplicated)
+                .setSizeBytes(observed.getSizeBytes())
+                .setRecordsWrittenPerSecond(observed.getRecordsWrittenPerSecond())
+                .setBytesWrittenPerSecond(observed.getBytesWrittenPerSecond())
+                .setBytesReadPerSecond(observed.getBytesReadPerSecond())
+                .build();
+    }
+
+    private static Comparator<TopicMeasure> order(TopicOrder order) {
+        return switch (order) {
+            case TOPIC_ORDER_UNSPECIFIED, TOPIC_ORDER_NAME, UNRECOGNIZED -> BY_NAME;
+            case TOPIC_ORDER_SIZE ->
+                Comparator.comparingLong(TopicMeasure::getSizeBytes).reversed().thenComparing(BY_NAME);
+            case TOPIC_ORDER_WRITTEN ->
+                Comparator.comparingDouble(TopicMeasure::getBytesWrittenPerSecond)
+                        .reversed()
+                        .thenComparing(BY_NAME);
+            case TOPIC_ORDER_READ ->
+                Comparator.comparingDouble(TopicMeasure::getBytesReadPerSecond)
+                        .reversed()
+                        .thenComparing(BY_NAME);
+            case TOPIC_ORDER_PROBLEMS ->
+                Comparator.comparingInt(TopicMeasure::getLeaderlessPartitions)
+                        .thenComparingInt(TopicMeasure::getUnderReplicatedPartitions)
+                        .reversed()
+                        .thenComparing(BY_NAME);
+        };
+    }
+}

@@ -1,0 +1,84 @@
+package io.weirlog.server.grpc.admin;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.status.BrokerObservations;
+import io.weirlog.v1.BrokerScrub;
+import io.weirlog.v1.ScrubTopicRequest;
+import io.weirlog.v1.ScrubTopicResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/// Answers `ScrubTopic`. The brokers with the replicas keep the progress, so any broker can answer the next request.
+final class TopicScrubs {
+    private final TopicLookup topics;
+    private final BrokerObservations brokers;
+
+    TopicScrubs(TopicLookup topics, BrokerObservations brokers) {
+        this.topics = topics;
+        this.brokers = brokers;
+    }
+
+    void scrub(ScrubTopicRequest request, StreamObserver<ScrubTopicResponse> response) {
+        var named = new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, OptionalInt.empty());
+        MetadataRequests.id(request.getRequestId(), response)
+                .ifPresent(id -> TopicLookup.then(topics.onceKnown(List.of(named)), response, () -> {
+                    switch (topics.find(named.topic(), named.topicId(), named.partition())) {
+                        case TopicLookup.Found.Nothing(var problem) -> MetadataRequests.fail(response, problem);
+                        case TopicLookup.Found.Topic(var topic) ->
+                            scrub(id.value(), topic, request.getPartitionsList(), response);
+                    }
+                }));
+    }
+
+    private void scrub(UUID id, TopicImage topic, List<Integer> named, StreamObserver<ScrubTopicResponse> response) {
+        int count = topic.partitions().size();
+        var unknown = named.stream()
+                .filter(partition -> partition < 0 || partition >= count)
+                .findFirst();
+        if (unknown.isPresent()) {
+            MetadataRequests.fail(response, ServerProblems.unknownPartition(topic.name(), unknown.get(), count));
+            return;
+        }
+        var replicas = replicas(
+                topic, named.isEmpty() ? IntStream.range(0, count).boxed().toList() : new TreeSet<>(named));
+        MetadataRequests.answerWhen(
+                brokers.scrub(topics.image(), id, topic.id(), replicas),
+                response,
+                answers -> MetadataRequests.answer(response, answer(id, replicas.keySet(), answers.given())));
+    }
+
+    private static Map<BrokerId, List<Integer>> replicas(TopicImage topic, Collection<Integer> partitions) {
+        var replicas = new TreeMap<BrokerId, List<Integer>>();
+        for (int partition : partitions) {
+            for (var broker : topic.partitions().get(partition).replicas()) {
+                replicas.computeIfAbsent(broker, _ -> new ArrayList<>()).add(partition);
+            }
+        }
+        return replicas;
+    }
+
+    private static ScrubTopicResponse answer(UUID id, Set<BrokerId> asked, Map<BrokerId, BrokerScrub> given) {
+        var answer = ScrubTopicResponse.newBuilder()
+                .setRequestId(TopicLookup.bytes(new TopicId(id)))
+                .setDone(given.values().stream().allMatch(scrub -> scrub.getReplicasLeft() == 0));
+        given.forEach((broker, scrub) -> answer.addBrokers(scrub.toBuilder().setBrokerId(broker.value())));
+        asked.stream()
+                .filter(broker -> !given.containsKey(broker))
+                .forEach(broker -> answer.addSilentBrokers(broker.value()));
+        return answer.build();
+    }
+}

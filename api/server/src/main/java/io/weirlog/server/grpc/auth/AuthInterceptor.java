@@ -1,0 +1,190 @@
+package io.weirlog.server.grpc.auth;
+
+import io.grpc.Context;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.grpc.AbortableCall;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.security.AccessProblems;
+import io.weirlog.server.security.AclAuthorizer;
+import io.weirlog.server.security.AuditLog;
+import io.weirlog.server.security.Authenticator.Login;
+import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.server.security.LoginRefused;
+import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.v1.Problem;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Where all calls of clients come in: finds out who makes a call, and lets through what the client has a right to.
+///
+/// ```
+/// headers --> who is it --> each request: its needs, by the method's row in RpcRights --> the service
+///             (unknown: UNAUTHENTICATED)  (not met: PERMISSION_DENIED)
+/// ```
+/// The services know nothing of it, but for what [CallRights] tells them.
+final class AuthInterceptor implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthInterceptor.class);
+    private static final RequiredPermission SOMEBODY = new RequiredPermission.Identity();
+
+    private final Map<String, Rpc> table =
+            RpcRights.table().stream().collect(Collectors.toUnmodifiableMap(Rpc::method, Function.identity()));
+    private final BrokerAuthenticator logins;
+    private final AclAuthorizer guard;
+    private final Supplier<MetadataImage> metadata;
+    private final AuthorizedStreams open;
+    private final AuditLog trail;
+    private final Executor executor;
+
+    /// @param executor for logins that take some work
+    AuthInterceptor(
+            BrokerAuthenticator logins,
+            AclAuthorizer guard,
+            Supplier<MetadataImage> metadata,
+            AuthorizedStreams open,
+            AuditLog trail,
+            Executor executor) {
+        this.logins = logins;
+        this.guard = guard;
+        this.metadata = metadata;
+        this.open = open;
+        this.trail = trail;
+        this.executor = executor;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        var method = call.getMethodDescriptor().getFullMethodName();
+        var rpc = table.get(method);
+        if (rpc == null) {
+            return refuse(call, ServerProblems.internal("nobody has said what " + method + " takes"));
+        }
+        if (rpc.kind() == Rpc.Kind.OPEN) {
+            return next.startCall(call, headers);
+        }
+        var origin = RequestOrigin.current();
+        try {
+            var shown = Credentials.of(Optional.ofNullable(headers.get(Credentials.HEADER)));
+            if (shown.isEmpty()) {
+                origin.proved(logins.recognize(origin.client()));
+                return admit(call, headers, next, rpc, new Authentication(origin, Optional.empty(), Optional.empty()));
+            }
+            checkPrivacy(
+                    shown.get(),
+                    call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null || isNear(origin.client()));
+            var login = Credentials.quickly(logins, shown.get());
+            if (login.isPresent()) {
+                return admit(call, headers, next, rpc, admission(origin, shown.get(), login.get()));
+            }
+            return later(call, headers, next, rpc, shown.get());
+        } catch (LoginRefused refused) {
+            return refused(call, headers, next, rpc, refused);
+        }
+    }
+
+    /// For what is not a call: why the client may not have it.
+    Optional<Problem> refusal(ClientIdentity client, Optional<String> authorization, RequiredPermission need) {
+        if (guard.enforces() && metadata.get().index() == 0) {
+            // Nobody's login could be found, and it would be told to be wrong.
+            return Optional.of(ServerProblems.starting());
+        }
+        var proved = client;
+        try {
+            var shown = Credentials.of(authorization);
+            if (shown.isPresent()) {
+                checkPrivacy(shown.get(), isNear(client));
+                proved = client.provedToBe(
+                        Credentials.login(logins, shown.get()).user().name());
+            }
+        } catch (LoginRefused refused) {
+            if (!guard.observes(client, refused)) {
+                return Optional.of(AccessProblems.problem(refused));
+            }
+        }
+        return guard.allows(proved, need) ? Optional.empty() : Optional.of(AccessProblems.problem(proved, need));
+    }
+
+    private static void checkPrivacy(Credentials shown, boolean isPrivate) throws LoginRefused {
+        if (shown instanceof Credentials.Basic && !isPrivate) {
+            throw new LoginRefused("a password is taken over TLS only: use a token, or AccessService.Login");
+        }
+    }
+
+    private static Authentication admission(RequestOrigin origin, Credentials shown, Login login) {
+        origin.proved(origin.client().provedToBe(login.user().name()));
+        return new Authentication(origin, Optional.of(shown), login.expiresAt());
+    }
+
+    /// Whether what it sends does not leave the machine.
+    private static boolean isNear(ClientIdentity client) {
+        return client.address().orElse(null) instanceof InetSocketAddress socket
+                && !socket.isUnresolved()
+                && socket.getAddress().isLoopbackAddress();
+    }
+
+    /// Logs in on another thread: this one may be the network's.
+    private <Q, R> ServerCall.Listener<Q> later(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, Rpc rpc, Credentials shown) {
+        var listener = new BufferingListener<Q>();
+        var origin = RequestOrigin.current();
+        executor.execute(Context.current().wrap(() -> {
+            ServerCall.Listener<Q> admitted;
+            try {
+                admitted = admit(call, headers, next, rpc, admission(origin, shown, Credentials.login(logins, shown)));
+            } catch (LoginRefused refused) {
+                admitted = refused(call, headers, next, rpc, refused);
+            } catch (RuntimeException e) {
+                LOG.error("a login failed", e);
+                admitted = refuse(call, ServerProblems.internal("the login failed: see the broker's log"));
+            }
+            listener.begin(admitted);
+        }));
+        return listener;
+    }
+
+    private <Q, R> ServerCall.Listener<Q> refused(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, Rpc rpc, LoginRefused refused) {
+        var origin = RequestOrigin.current();
+        origin.proved(origin.client().unproved());
+        // A login of this broker's former life would be nobody's for hours: its client gets another once it hears of
+        // it.
+        return guard.observes(origin.client(), refused) && !refused.isExpired()
+                ? admit(call, headers, next, rpc, new Authentication(origin, Optional.empty(), Optional.empty()))
+                : refuse(call, AccessProblems.problem(refused));
+    }
+
+    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Problem problem) {
+        AbortableCall.end(call, problem);
+        return new ServerCall.Listener<>() {};
+    }
+
+    private <Q, R> ServerCall.Listener<Q> admit(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, Rpc rpc, Authentication admission) {
+        // Before the service opens a stream, and before the first request is read: that may be large.
+        var client = admission.origin().client();
+        if (!guard.allows(client, SOMEBODY)) {
+            return refuse(call, AccessProblems.problem(client, SOMEBODY));
+        }
+        var judge = new CallAuthorizer(rpc, admission, guard, metadata, trail);
+        var watched = call.getMethodDescriptor().getType() != MethodType.UNARY;
+        var rights = new CallRights(guard, admission.origin(), judge::lastingRefusal);
+        var context = Context.current().withValue(CallRights.KEY, rights);
+        return AuthorizedCall.begin(
+                call, headers, next, judge, context, watched ? Optional.of(open) : Optional.empty());
+    }
+}

@@ -1,0 +1,105 @@
+package io.weirlog.server.grpc.auth;
+
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.server.grpc.AbortableCall;
+import io.weirlog.server.security.AccessProblems;
+import io.weirlog.server.security.AclAuthorizer;
+import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.server.security.LoginRefused;
+import io.weirlog.v1.Problem;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The streams of clients that are open. Each ends, with a reason, soon after its client's login has expired or was
+/// withdrawn, or a right that it needs. Thread-safe.
+final class AuthorizedStreams implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthorizedStreams.class);
+    private static final long LOOK_MILLIS = 1_000;
+
+    private final Map<AbortableCall<?, ?>, Open> calls = new ConcurrentHashMap<>();
+    private final BrokerAuthenticator logins;
+    private final AclAuthorizer guard;
+    private final Clock clock;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("weirlog-access").factory());
+
+    private static final class Open {
+        private final CallAuthorizer judge;
+        /// By which it was looked at last. None at first: its login was checked by one that may have been replaced
+        /// before the call came here.
+        private Optional<AccessImage> seen = Optional.empty();
+
+        Open(CallAuthorizer judge) {
+            this.judge = judge;
+        }
+    }
+
+    AuthorizedStreams(BrokerAuthenticator logins, AclAuthorizer guard, Clock clock) {
+        this.logins = logins;
+        this.guard = guard;
+        this.clock = clock;
+        var _ = timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    void opened(AbortableCall<?, ?> call, CallAuthorizer judge) {
+        calls.put(call, new Open(judge));
+    }
+
+    void closed(AbortableCall<?, ?> call) {
+        calls.remove(call);
+    }
+
+    private void look() {
+        try {
+            var image = guard.image();
+            var now = clock.instant();
+            calls.forEach((call, open) -> {
+                boolean changed = open.seen.filter(seen -> seen == image).isEmpty();
+                reason(open.judge, changed, now).ifPresent(call::end);
+                open.seen = Optional.of(image);
+            });
+        } catch (RuntimeException e) {
+            LOG.error("the rights of open streams could not be looked at: next time", e);
+        }
+    }
+
+    /// Why the call cannot go on.
+    private Optional<Problem> reason(CallAuthorizer judge, boolean changed, Instant now) {
+        if (!guard.enforces()) {
+            return Optional.empty();
+        }
+        var admission = judge.admission();
+        if (admission.expiresAt().filter(end -> !now.isBefore(end)).isPresent()) {
+            return Optional.of(AccessProblems.expired("the login has expired"));
+        }
+        if (!changed) {
+            return Optional.empty();
+        }
+        if (admission.shown().isPresent() && !isGood(admission.shown().get())) {
+            return Optional.of(AccessProblems.expired("the login was withdrawn"));
+        }
+        return judge.withdrawn();
+    }
+
+    /// A token may be revoked, a password changed. What an issuer has signed is good until it expires.
+    private boolean isGood(Credentials shown) {
+        try {
+            return Credentials.quickly(logins, shown).isPresent() || shown instanceof Credentials.Bearer;
+        } catch (LoginRefused e) {
+            return e.why() != LoginRefused.Cause.CREDENTIALS;
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,111 @@
+package io.weirlog.server.grpc.auth;
+
+import io.grpc.Status;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.security.AccessProblems;
+import io.weirlog.server.security.AclAuthorizer;
+import io.weirlog.server.security.AuditLog;
+import io.weirlog.server.security.RequestSummary;
+import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.v1.Problem;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/// Judges the requests of one call, and remembers what a stream of them needs.
+final class CallAuthorizer {
+    /// Stands for no rules at all.
+    private static final Object UNCHECKED = new Object();
+
+    private final Rpc rpc;
+    private final Authentication admission;
+    private final AclAuthorizer guard;
+    private final Supplier<MetadataImage> metadata;
+    private final AuditLog trail;
+    /// What the requests so far needed, each with the rules by which the client had it: these are another object after
+    /// any change.
+    private final Map<RequiredPermission, Object> met = new ConcurrentHashMap<>();
+    /// What is to be recorded once it is over.
+    private final AtomicReference<Optional<Object>> change = new AtomicReference<>(Optional.empty());
+
+    CallAuthorizer(
+            Rpc rpc, Authentication admission, AclAuthorizer guard, Supplier<MetadataImage> metadata, AuditLog trail) {
+        this.rpc = rpc;
+        this.admission = admission;
+        this.guard = guard;
+        this.metadata = metadata;
+        this.trail = trail;
+    }
+
+    Authentication admission() {
+        return admission;
+    }
+
+    /// What is missing for the request; empty if nothing is.
+    ///
+    /// @param remembers whether [#withdrawn] is asked later
+    Optional<Problem> refusal(Object request, boolean remembers) {
+        var refusal = judge(rpc.needs(request, metadata.get()), remembers);
+        if (refusal.isEmpty() && rpc.kind() == Rpc.Kind.CHANGING) {
+            change.set(Optional.of(request));
+        }
+        return refusal;
+    }
+
+    /// The same for a need that no request names. The stream has it from now on.
+    Optional<Problem> lastingRefusal(RequiredPermission need) {
+        return judge(List.of(need), true);
+    }
+
+    private Optional<Problem> judge(List<RequiredPermission> needs, boolean remembers) {
+        var rules = guard.rules();
+        // Almost all requests of a stream need what one before them did, and some needs take a look at each rule.
+        if (areMet(needs, rules)) {
+            return Optional.empty();
+        }
+        if (remembers) {
+            // First: a right that is withdrawn from now on is missing here or there.
+            needs.forEach(need -> met.putIfAbsent(need, UNCHECKED));
+        }
+        var refusal = missing(needs);
+        if (refusal.isEmpty() && remembers) {
+            needs.forEach(need -> met.put(need, rules));
+        }
+        return refusal;
+    }
+
+    // Rules that have not changed are the same object.
+    @SuppressWarnings("ReferenceEquality")
+    private boolean areMet(List<RequiredPermission> needs, Object rules) {
+        for (var need : needs) {
+            if (met.get(need) != rules) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// What the requests so far needed, and the client has no more.
+    Optional<Problem> withdrawn() {
+        return missing(met.keySet());
+    }
+
+    private Optional<Problem> missing(Collection<RequiredPermission> needs) {
+        var client = admission.origin().client();
+        return guard.missing(client, needs).map(need -> AccessProblems.problem(client, need));
+    }
+
+    /// The call is over. Refusals have lines of their own.
+    void ended(Status outcome) {
+        change.getAndSet(Optional.empty())
+                .ifPresent(request -> trail.change(
+                        admission.origin().client(),
+                        rpc.shortName(),
+                        RequestSummary.of(Rpc.message(request)),
+                        outcome));
+    }
+}

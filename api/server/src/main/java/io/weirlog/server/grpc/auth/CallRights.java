@@ -1,0 +1,100 @@
+package io.weirlog.server.grpc.auth;
+
+import io.grpc.Context;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.security.AccessProblems;
+import io.weirlog.server.security.AclAuthorizer;
+import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.v1.Problem;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// What the client may do whose call is being served, for services that judge by themselves: lists leave out what it
+/// may not know of, and a stream of appends answers each. Thread-safe.
+public final class CallRights {
+    static final Context.Key<CallRights> KEY = Context.key("weirlog-call-rights");
+
+    /// Of calls that were judged elsewhere, and of all with `auth.mode=off`.
+    private static final CallRights ALL = new CallRights();
+
+    /// Rights that a stream uses at the same time; beyond, they are looked up each time.
+    private static final int REMEMBERED_MAX = 1_000;
+    /// Longer than all names that there are.
+    private static final int NAME_CHARS_MAX = 1_000;
+
+    private final Optional<Judge> judge;
+    /// With the rules that allowed it: these are another object after any change.
+    private final Map<RequiredPermission, Object> allowed = new ConcurrentHashMap<>();
+
+    private record Judge(
+            AclAuthorizer guard, RequestOrigin origin, Function<RequiredPermission, Optional<Problem>> lasting) {}
+
+    private CallRights() {
+        this.judge = Optional.empty();
+    }
+
+    /// @param lasting judges a need that a stream keeps until it ends
+    CallRights(AclAuthorizer guard, RequestOrigin origin, Function<RequiredPermission, Optional<Problem>> lasting) {
+        this.judge = Optional.of(new Judge(guard, origin, lasting));
+    }
+
+    /// Of the call that this thread is serving.
+    public static CallRights current() {
+        var rights = KEY.get();
+        return rights == null ? ALL : rights;
+    }
+
+    /// Whether the client may know that there is such a thing.
+    public boolean sees(ResourceType type, String name) {
+        return judge.map(by -> by.guard().sees(by.origin().client(), type, name))
+                .orElse(true);
+    }
+
+    /// Whether there is nothing to leave out, as with `auth.mode=off`.
+    public boolean seeAll() {
+        return judge.isEmpty();
+    }
+
+    public boolean seesTopic(String name) {
+        return sees(ResourceType.TOPIC, name);
+    }
+
+    /// What to tell the client if its stream may not read a topic that a group assigns. If it may, the stream ends
+    /// when that right is withdrawn.
+    public Optional<Problem> readRefusal(String topic) {
+        return judge.flatMap(by -> by.lasting().apply(RequiredPermission.topic(Operation.READ, topic)));
+    }
+
+    /// What to tell the client if it may not write there. Costs some ten nanoseconds after the first time.
+    ///
+    /// @param transactionalId empty if the records are in no transaction
+    public Optional<Problem> writeRefusal(String topic, String transactionalId) {
+        if (judge.isEmpty()) {
+            return Optional.empty();
+        }
+        var refusal = refusal(judge.get(), RequiredPermission.topic(Operation.WRITE, topic));
+        return refusal.isPresent() || transactionalId.isEmpty()
+                ? refusal
+                : refusal(judge.get(), RequiredPermission.transactionalId(Operation.WRITE, transactionalId));
+    }
+
+    private Optional<Problem> refusal(Judge by, RequiredPermission.Right need) {
+        var now = by.guard().rules();
+        if (allowed.get(need) == now) {
+            return Optional.empty();
+        }
+        var client = by.origin().client();
+        if (!by.guard().allows(client, need)) {
+            allowed.remove(need);
+            return Optional.of(AccessProblems.problem(client, need));
+        }
+        if (allowed.size() < REMEMBERED_MAX && need.name().length() <= NAME_CHARS_MAX) {
+            allowed.put(need, now);
+        }
+        return Optional.empty();
+    }
+}

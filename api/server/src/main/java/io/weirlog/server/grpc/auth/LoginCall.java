@@ -1,0 +1,112 @@
+package io.weirlog.server.grpc.auth;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.security.AccessProblems;
+import io.weirlog.server.security.Authenticator.ScramExchange;
+import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.server.security.LoginRefused;
+import io.weirlog.v1.LoginRequest;
+import io.weirlog.v1.LoginResponse;
+import io.weirlog.v1.PasswordMechanism;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// One call of `AccessService.Login`: an exchange, and a token for the calls that follow.
+public final class LoginCall implements StreamObserver<LoginRequest> {
+    private static final long SECONDS_MAX = 30;
+
+    private final BrokerAuthenticator logins;
+    private final StreamObserver<LoginResponse> answers;
+    private final Consumer<LoginRefused> trail;
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private Optional<Begun> begun = Optional.empty();
+
+    /// @param users from before the exchange
+    private record Begun(ScramExchange exchange, AccessImage users) {}
+
+    /// @param trail is told of logins that are refused
+    public LoginCall(BrokerAuthenticator logins, StreamObserver<LoginResponse> answers, Consumer<LoginRefused> trail) {
+        this.trail = trail;
+        this.logins = logins;
+        this.answers = answers;
+        var _ = over.orTimeout(SECONDS_MAX, TimeUnit.SECONDS).whenComplete((_, late) -> {
+            if (late != null) {
+                tell(ServerProblems.tooSlow(SECONDS_MAX, 1));
+            }
+        });
+    }
+
+    @Override
+    public synchronized void onNext(LoginRequest request) {
+        if (over.isDone()) {
+            return;
+        }
+        try {
+            if (begun.isEmpty()) {
+                var users = logins.users();
+                begun = Optional.of(new Begun(logins.scram(mechanism(request.getMechanism())), users));
+            }
+            var exchange = begun.get().exchange();
+            var answer = LoginResponse.newBuilder()
+                    .setMessage(ByteString.copyFrom(
+                            exchange.answer(request.getMessage().toByteArray())));
+            var done = exchange.done();
+            if (done.isEmpty()) {
+                answers.onNext(answer.build());
+                return;
+            }
+            var session = logins.sessions()
+                    .begin(done.get().user().name(), begun.get().users());
+            var millis = session.expiresAt().toEpochMilli();
+            if (over.complete(null)) {
+                answers.onNext(answer.setToken(session.token())
+                        .setExpireTime(Timestamp.newBuilder()
+                                .setSeconds(millis / 1000)
+                                .setNanos((int) (millis % 1000) * 1_000_000))
+                        .build());
+                answers.onCompleted();
+            }
+        } catch (LoginRefused refused) {
+            trail.accept(refused);
+            fail(AccessProblems.problem(refused));
+        }
+    }
+
+    private static ScramMechanism mechanism(PasswordMechanism mechanism) throws LoginRefused {
+        return switch (mechanism) {
+            case PASSWORD_MECHANISM_SCRAM_SHA_256 -> ScramMechanism.SCRAM_SHA_256;
+            case PASSWORD_MECHANISM_SCRAM_SHA_512 -> ScramMechanism.SCRAM_SHA_512;
+            case PASSWORD_MECHANISM_UNSPECIFIED, UNRECOGNIZED ->
+                throw new LoginRefused("the first request names no mechanism: SCRAM_SHA_256 or SCRAM_SHA_512");
+        };
+    }
+
+    private void fail(Problem problem) {
+        if (over.complete(null)) {
+            tell(problem);
+        }
+    }
+
+    private synchronized void tell(Problem problem) {
+        answers.onError(Problems.toStatus(problem));
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {
+        over.complete(null);
+    }
+
+    @Override
+    public void onCompleted() {
+        fail(ServerProblems.invalidRequest("the exchange ended before its final message"));
+    }
+}

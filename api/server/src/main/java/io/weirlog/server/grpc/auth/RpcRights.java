@@ -1,0 +1,199 @@
+package io.weirlog.server.grpc.auth;
+
+import static io.weirlog.metadata.access.Operation.ALTER;
+import static io.weirlog.metadata.access.Operation.ALTER_CONFIGS;
+import static io.weirlog.metadata.access.Operation.CREATE;
+import static io.weirlog.metadata.access.Operation.DELETE;
+import static io.weirlog.metadata.access.Operation.DESCRIBE;
+import static io.weirlog.metadata.access.Operation.DESCRIBE_CONFIGS;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ExplainServiceGrpc;
+import io.weirlog.v1.PartitionRef;
+import io.weirlog.v1.QuorumServiceGrpc;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// What each method takes, as `docs/security.md` tells it: one table, which the door reads. A method without a row here
+/// is served to nobody, and a test finds it.
+final class RpcRights {
+    private static final String OLDER_REFLECTION = "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
+    private static final String LOGIN = "a login";
+    private static final List<RequiredPermission> IDENTITY = List.of(new RequiredPermission.Identity());
+
+    private static final List<Rpc> TABLE = Stream.of(
+                    DataRights.ROWS.stream(), topics(), cluster(), quorum(), access(), explanations(), tools())
+            .flatMap(Function.identity())
+            .toList();
+
+    private RpcRights() {}
+
+    static List<Rpc> table() {
+        return TABLE;
+    }
+
+    private static Stream<Rpc> topics() {
+        return Stream.of(
+                Rpc.changing(
+                        AdminServiceGrpc.getCreateTopicMethod(),
+                        "CREATE topic, or CREATE cluster",
+                        request -> List.of(new RequiredPermission.Either(
+                                RequiredPermission.topic(CREATE, request.getName()),
+                                RequiredPermission.cluster(CREATE)))),
+                Rpc.reading(
+                        AdminServiceGrpc.getListTopicsMethod(), LOGIN + "; DESCRIBE topic for each", _ -> identity()),
+                Rpc.reading(
+                        AdminServiceGrpc.getDescribeTopicMethod(),
+                        "DESCRIBE topic",
+                        request -> List.of(RequiredPermission.topic(DESCRIBE, request.getName()))),
+                Rpc.reading(AdminServiceGrpc.getListTopicConfigsMethod(), LOGIN, _ -> identity()),
+                Rpc.reading(
+                        AdminServiceGrpc.getMeasureTopicsMethod(),
+                        LOGIN + "; DESCRIBE topic for each",
+                        _ -> identity()),
+                Rpc.changing(
+                        AdminServiceGrpc.getDeleteTopicMethod(),
+                        "DELETE topic",
+                        request -> List.of(RequiredPermission.topic(DELETE, request.getName()))),
+                Rpc.changing(
+                        AdminServiceGrpc.getAlterTopicMethod(),
+                        "ALTER_CONFIGS topic",
+                        request -> List.of(RequiredPermission.topic(ALTER_CONFIGS, request.getName()))),
+                Rpc.changing(
+                        AdminServiceGrpc.getCreatePartitionsMethod(),
+                        "ALTER topic",
+                        request -> List.of(RequiredPermission.topic(ALTER, request.getName()))),
+                cluster(AdminServiceGrpc.getElectLeadersMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AdminServiceGrpc.getAlterReassignmentsMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AdminServiceGrpc.getListReassignmentsMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(AdminServiceGrpc.getPlanReassignmentMethod(), Rpc.Kind.READING, DESCRIBE),
+                Rpc.reading(
+                        AdminServiceGrpc.getDescribeReplicasMethod(),
+                        "DESCRIBE topic for each",
+                        request -> topics(
+                                DESCRIBE, request.getPartitionsList().stream().map(PartitionRef::getTopic))),
+                Rpc.changing(
+                        AdminServiceGrpc.getSkipLostRecordsMethod(),
+                        "DELETE topic",
+                        request -> topics(DELETE, Stream.of(request.getTopic()))),
+                Rpc.changing(
+                        AdminServiceGrpc.getDeleteRecordsMethod(),
+                        "DELETE topic for each",
+                        request -> topics(
+                                DELETE, request.getPartitionsList().stream().map(each -> each.getTopic()))));
+    }
+
+    private static Stream<Rpc> cluster() {
+        return Stream.of(
+                Rpc.reading(
+                        ClusterServiceGrpc.getDescribeClusterMethod(),
+                        LOGIN + "; DESCRIBE topic for each",
+                        _ -> identity()),
+                cluster(ClusterServiceGrpc.getCheckHealthMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getCheckStopMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getListDirectoriesMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getListClientsMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getScrubTopicMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(ClusterServiceGrpc.getDrainBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(ClusterServiceGrpc.getUnregisterBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(ClusterServiceGrpc.getUpgradeClusterMethod(), Rpc.Kind.CHANGING, ALTER));
+    }
+
+    private static Stream<Rpc> quorum() {
+        return Stream.of(
+                cluster(QuorumServiceGrpc.getDescribeQuorumMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(QuorumServiceGrpc.getAddControllerMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(QuorumServiceGrpc.getRemoveControllerMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(QuorumServiceGrpc.getHashMetadataMethod(), Rpc.Kind.READING, DESCRIBE),
+                // They have in them what passwords are checked by.
+                cluster(QuorumServiceGrpc.getExportMetadataMethod(), Rpc.Kind.CHANGING, ALTER));
+    }
+
+    private static Stream<Rpc> access() {
+        return Stream.of(
+                open(AccessServiceGrpc.getLoginMethod()),
+                cluster(AccessServiceGrpc.getCreateUserMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AccessServiceGrpc.getAlterUserMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AccessServiceGrpc.getDeleteUserMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AccessServiceGrpc.getListUsersMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(AccessServiceGrpc.getCreateTokenMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AccessServiceGrpc.getRevokeTokenMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AccessServiceGrpc.getListTokensMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(AccessServiceGrpc.getAlterRulesMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(AccessServiceGrpc.getListRulesMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(AccessServiceGrpc.getExplainAccessMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(AccessServiceGrpc.getAlterQuotaMethod(), Rpc.Kind.CHANGING, ALTER_CONFIGS),
+                cluster(AccessServiceGrpc.getListQuotasMethod(), Rpc.Kind.READING, DESCRIBE_CONFIGS));
+    }
+
+    private static Stream<Rpc> explanations() {
+        return Stream.of(Rpc.reading(
+                ExplainServiceGrpc.getExplainMethod(),
+                "DESCRIBE cluster; of one topic, group or transactional id, DESCRIBE that",
+                request -> List.of(
+                        switch (request.getSubjectCase()) {
+                            case TOPIC -> RequiredPermission.topic(DESCRIBE, request.getTopic());
+                            case PARTITION ->
+                                RequiredPermission.topic(
+                                        DESCRIBE, request.getPartition().getTopic());
+                            case APPEND ->
+                                RequiredPermission.topic(
+                                        DESCRIBE, request.getAppend().getTopic());
+                            case GROUP_ID -> RequiredPermission.group(DESCRIBE, request.getGroupId());
+                            case TRANSACTIONAL_ID ->
+                                RequiredPermission.transactionalId(DESCRIBE, request.getTransactionalId());
+                            case CLUSTER, BROKER_ID, USER, SUBJECT_NOT_SET -> RequiredPermission.cluster(DESCRIBE);
+                        })));
+    }
+
+    /// gRPC's own: probes, and what tools ask to know the contract.
+    private static Stream<Rpc> tools() {
+        return Stream.of(
+                open(HealthGrpc.getCheckMethod()),
+                open(HealthGrpc.getWatchMethod()),
+                Rpc.reading(ServerReflectionGrpc.getServerReflectionInfoMethod(), LOGIN, _ -> identity()),
+                new Rpc(OLDER_REFLECTION, Rpc.Kind.READING, LOGIN, (_, _) -> identity()));
+    }
+
+    private static Rpc open(MethodDescriptor<?, ?> method) {
+        return new Rpc(method.getFullMethodName(), Rpc.Kind.OPEN, "nothing", (_, _) -> List.of());
+    }
+
+    private static Rpc cluster(MethodDescriptor<?, ?> method, Rpc.Kind kind, Operation operation) {
+        return new Rpc(
+                method.getFullMethodName(),
+                kind,
+                operation + " cluster",
+                (_, _) -> List.of(RequiredPermission.cluster(operation)));
+    }
+
+    static List<RequiredPermission> identity() {
+        return IDENTITY;
+    }
+
+    /// Each topic once. Who names none must be somebody all the same.
+    static List<RequiredPermission> topics(Operation operation, Stream<String> names) {
+        var needs = names.distinct()
+                .<RequiredPermission>map(name -> RequiredPermission.topic(operation, name))
+                .toList();
+        return needs.isEmpty() ? identity() : needs;
+    }
+
+    @SafeVarargs
+    static List<RequiredPermission> all(List<RequiredPermission>... needs) {
+        var all = new LinkedHashSet<RequiredPermission>();
+        for (var some : needs) {
+            all.addAll(some);
+        }
+        return List.copyOf(all);
+    }
+}

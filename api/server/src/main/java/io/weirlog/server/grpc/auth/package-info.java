@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.grpc.auth;
+
+import org.jspecify.annotations.NullMarked;

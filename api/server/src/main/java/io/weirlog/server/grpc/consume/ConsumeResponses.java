@@ -1,0 +1,149 @@
+package io.weirlog.server.grpc.consume;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.grpc.StreamQuota;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.v1.ConsumeInitialized;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.Heartbeat;
+import io.weirlog.v1.PartitionProblem;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Framed;
+import java.util.concurrent.Executor;
+
+/// What a consumer stream sends its client. Counts records for the client's quota, and what the client leaves unread,
+/// and takes its next requests as long as it reads. On the stream's sequential executor.
+final class ConsumeResponses {
+    private final ServerCallStreamObserver<Framed<ConsumeResponse>> observer;
+    private final UnreadAnswers unread;
+    private final RequestFlowControl pace;
+    private final StreamQuota quota;
+    private boolean ended;
+    private boolean sentSinceHeartbeat;
+
+    /// @param sequential the stream's executor
+    /// @param timers tell when a client beyond its quota may have more
+    /// @param goOn called then
+    ConsumeResponses(
+            ServerCallStreamObserver<Framed<ConsumeResponse>> observer,
+            UnreadAnswers unread,
+            Executor sequential,
+            OpenStreams timers,
+            Runnable goOn) {
+        this.observer = observer;
+        this.unread = unread;
+        this.pace = new RequestFlowControl(observer);
+        this.quota = new StreamQuota(
+                RequestOrigin.current(),
+                QuotaKey.BYTES_READ_PER_SECOND,
+                timers,
+                told -> sequential.execute(() ->
+                        send(ConsumeResponse.newBuilder().setThrottled(told).build())),
+                goOn);
+    }
+
+    void send(ConsumeResponse response) {
+        send(Framed.of(response));
+    }
+
+    /// Sends and gives the payload back, whatever happens.
+    void send(Framed<ConsumeResponse> response) {
+        if (ended) {
+            response.close();
+            return;
+        }
+        sentSinceHeartbeat = true;
+        pace.sending();
+        long bytes = response.payload().length() + (long) response.message().getSerializedSize();
+        try {
+            observer.onNext(response);
+            if (!observer.isReady()) {
+                unread.add(bytes);
+            }
+        } finally {
+            response.close();
+        }
+        if (response.message().hasBatch()) {
+            quota.used(0, bytes);
+        }
+    }
+
+    /// Sends the first answer.
+    void open(ConsumeInitialized initialized) {
+        send(ConsumeResponse.newBuilder().setInitial(initialized).build());
+        quota.opened();
+    }
+
+    void sendProblem(int assignment, Problem problem) {
+        send(ConsumeResponse.newBuilder()
+                .setProblem(
+                        PartitionProblem.newBuilder().setAssignment(assignment).setProblem(problem))
+                .build());
+    }
+
+    /// A sign of life, if there was no other since the last time.
+    void heartbeat() {
+        if (!sentSinceHeartbeat) {
+            send(ConsumeResponse.newBuilder()
+                    .setHeartbeat(Heartbeat.getDefaultInstance())
+                    .build());
+        }
+        sentSinceHeartbeat = false;
+    }
+
+    /// The client may send its next request, once it has read enough.
+    void requestNext() {
+        pace.next();
+    }
+
+    /// The client may have read something.
+    void lookAgain() {
+        pace.lookAgain();
+        if (observer.isReady()) {
+            unread.clear();
+        }
+    }
+
+    /// Whether the client reads what it is sent.
+    boolean isReady() {
+        return observer.isReady();
+    }
+
+    /// Whether the client has to wait, since it is beyond its quota. Heartbeats and answers still come.
+    boolean isHeld() {
+        return quota.isHeld();
+    }
+
+    /// The most that the next message should have, for the client's quota.
+    int bytesMax() {
+        return (int) Math.min(Integer.MAX_VALUE, quota.bytesAtOnce());
+    }
+
+    /// Whether there is memory for what clients do not read.
+    boolean haveRoom() {
+        return unread.haveRoom();
+    }
+
+    /// Whether the client keeps others from being sent something.
+    boolean areInTheWay() {
+        return unread.areInTheWay();
+    }
+
+    /// Nothing is sent any more but how the call ends.
+    void end() {
+        ended = true;
+        quota.close();
+        unread.clear();
+    }
+
+    void complete() {
+        observer.onCompleted();
+    }
+
+    void fail(StatusRuntimeException status) {
+        observer.onError(status);
+    }
+}

@@ -1,0 +1,125 @@
+package io.weirlog.server.grpc.consume;
+
+import io.weirlog.server.partition.PartitionReadResult;
+import io.weirlog.server.relay.Routes;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import java.util.Optional;
+
+/// One turn of a cursor: reads what comes next, here or from what the partition's leader has sent, and sends it to the
+/// client. On the stream's sequential executor.
+final class CursorTurn {
+    private final PartitionReader reader;
+    private final Subscriptions subscriptions;
+    private final BatchSender sender;
+    private final ConsumeStream stream;
+    private final RemoteSources.Listener listener;
+    private final Optional<RemoteSources> remote;
+
+    /// @param listener told of cursors that cannot go on
+    /// @param remote what reads partitions that other brokers lead; empty: they are not read
+    CursorTurn(
+            PartitionReader reader,
+            Subscriptions subscriptions,
+            BatchSender sender,
+            ConsumeStream stream,
+            RemoteSources.Listener listener,
+            Optional<RemoteSources> remote) {
+        this.reader = reader;
+        this.subscriptions = subscriptions;
+        this.sender = sender;
+        this.stream = stream;
+        this.listener = listener;
+        this.remote = remote;
+    }
+
+    /// @param cursor with a position
+    void take(Cursor cursor) {
+        var reading = cursor.remote;
+        if (reading != null) {
+            deliver(cursor, reading);
+            return;
+        }
+        var elsewhere = remote.flatMap(sources -> sources.elsewhere(cursor));
+        if (elsewhere.isPresent()) {
+            remote.orElseThrow().attach(cursor, elsewhere.get());
+        } else {
+            readHere(cursor);
+        }
+    }
+
+    private void readHere(Cursor cursor) {
+        var wanted = new PartitionReader.Wanted(
+                cursor.topic, cursor.id, cursor.position, cursor.lastEpoch, cursor.fromFollower, cursor.isolation);
+        var reading = reader.read(wanted, sender.batchBytesMax());
+        if (reading.isDone()) {
+            deliver(cursor, reading.join());
+            return;
+        }
+        cursor.resting = true;
+        int lookup = ++cursor.lookups;
+        var _ = reading.thenAccept(outcome -> stream.execute(() -> {
+            // A seek may have come meanwhile.
+            if (lookup == cursor.lookups && !cursor.removed) {
+                cursor.resting = false;
+                deliver(cursor, outcome);
+            }
+        }));
+    }
+
+    private void deliver(Cursor cursor, PartitionReader.Outcome outcome) {
+        switch (outcome) {
+            case PartitionReader.Outcome.Failed(var problem) -> {
+                cursor.notFromHere = true;
+                failed(cursor, problem);
+            }
+            case PartitionReader.Outcome.Data(var found) -> deliver(cursor, found);
+        }
+    }
+
+    private void deliver(Cursor cursor, PartitionReadResult.Data found) {
+        if (!found.slice().isEmpty()) {
+            sender.send(cursor, found).ifPresent(problem -> listener.halt(cursor, problem));
+            return;
+        }
+        found.slice().close();
+        if (cursor.position >= found.toldEnd(cursor.isolation).value()) {
+            sender.announceEnd(cursor);
+        }
+        cursor.watch = subscriptions.watch(cursor, found, () -> stream.onWatermark(cursor));
+    }
+
+    /// Delivers the first thing that the partition's leader has sent.
+    private void deliver(Cursor cursor, RemoteReading reading) {
+        switch (reading.first()) {
+            case RemoteReading.Arrival.Batches arrived -> {
+                sender.send(cursor, arrived).ifPresent(problem -> listener.halt(cursor, problem));
+                if (cursor.position >= arrived.nextOffset()) {
+                    reading.done();
+                }
+            }
+            case RemoteReading.Arrival.End _ -> {
+                reading.done();
+                sender.announceEnd(cursor);
+            }
+            case RemoteReading.Arrival.Trouble(var problem) -> {
+                cursor.release();
+                // The topic is there: only the leader has not heard of it.
+                if (problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC) {
+                    remote.orElseThrow().rest(cursor);
+                } else {
+                    failed(cursor, problem);
+                }
+            }
+            case null -> {}
+        }
+    }
+
+    private void failed(Cursor cursor, Problem problem) {
+        if (remote.isPresent() && Routes.goesElsewhere(problem)) {
+            remote.get().rest(cursor);
+        } else {
+            listener.halt(cursor, problem);
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.weirlog.server.grpc.consume;
+
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.relay.Routes;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.Credit;
+import io.weirlog.v1.Lag;
+import io.weirlog.v1.PreferredPartition;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.Seek;
+import io.weirlog.v1.StartPosition;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends what a consumer stream's partitions have, within its credits and in turn between them. Partitions come and go
+/// while the stream lives.
+///
+/// A partition is in one of these states:
+/// ```
+/// state     leaves it when
+/// ready     it was read to the watermark -> waiting; another broker leads it -> elsewhere;
+///           nobody does, or its start is being looked up -> resting; it met a problem -> halted; the client pauses it
+/// -> paused
+/// waiting   the watermark passes the position -> ready
+/// elsewhere its leader has sent something -> ready; it has another leader -> resting
+/// resting   a moment has passed, or the start is known -> ready
+/// halted    the client seeks or resumes -> ready
+/// paused    the client resumes -> ready
+/// ```
+/// Used on the stream's sequential executor only.
+final class Delivery implements RemoteSources.Listener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+
+    /// Messages sent before others get a turn on the executor's thread.
+    private static final int MESSAGES_A_PUMP_MAX = 32;
+
+    private final PartitionReader reader;
+    private final Subscriptions subscriptions;
+    private final ConsumeStream stream;
+    private final ConsumeResponses responses;
+    private final BatchSender sender;
+    private final Optional<RemoteSources> remote;
+    private final CursorTurn turn;
+    private final Map<Integer, Cursor> cursors = new HashMap<>();
+    private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
+
+    /// @param remote what reads partitions that other brokers lead; empty: they are not read
+    Delivery(
+            PartitionReader reader,
+            Subscriptions subscriptions,
+            BatchSender.Form form,
+            ConsumeStream stream,
+            Optional<RemoteSources.Means> remote,
+            RemoteSources.Reader remoteReader) {
+        this.reader = reader;
+        this.subscriptions = subscriptions;
+        this.stream = stream;
+        this.responses = stream.responses();
+        this.sender = new BatchSender(reader, form, responses);
+        this.remote = remote.map(means -> new RemoteSources(means, remoteReader, this));
+        this.turn = new CursorTurn(reader, subscriptions, sender, stream, this, this.remote);
+    }
+
+    /// Begins to read these, too.
+    void add(Collection<Cursor> added) {
+        for (var cursor : added) {
+            cursors.put(cursor.assignment, cursor);
+            makeReady(cursor);
+        }
+    }
+
+    /// Reads it no more.
+    void remove(int assignment) {
+        var cursor = find(assignment);
+        if (cursor != null) {
+            cursors.remove(assignment);
+            cursor.removed = true;
+            cursor.release();
+        }
+    }
+
+    int size() {
+        return cursors.size();
+    }
+
+    /// How far the partition's log has come at least, as batches that were sent tell; 0 if there were none. Where
+    /// the client reads says nothing: it may have moved there by itself.
+    long reached(int assignment) {
+        var cursor = cursors.get(assignment);
+        return cursor == null ? 0 : cursor.highWatermark;
+    }
+
+    Optional<Problem> grant(Credit credit) {
+        return sender.grant(credit);
+    }
+
+    void pause(int assignment) {
+        var cursor = find(assignment);
+        if (cursor != null) {
+            cursor.paused = true;
+            cursor.release();
+        }
+    }
+
+    void resume(int assignment) {
+        var cursor = find(assignment);
+        if (cursor != null) {
+            cursor.paused = false;
+            cursor.halted = false;
+            makeReady(cursor);
+        }
+    }
+
+    void seek(Seek seek) {
+        var cursor = find(seek.getAssignment());
+        if (cursor == null) {
+            return;
+        }
+        cursor.seekId = seek.getSeekId();
+        moveTo(cursor, seek.getPosition());
+        makeReady(cursor);
+    }
+
+    private void moveTo(Cursor cursor, StartPosition start) {
+        var finding = subscriptions.find(new Subscriptions.Beginning(cursor, start), remote.isPresent());
+        if (finding.isDone()) {
+            cursor.resting = false;
+            cursor.lookups++;
+            begin(cursor, start, finding.join());
+            return;
+        }
+        cursor.release();
+        cursor.unresolvedStart = start;
+        cursor.resting = true;
+        int lookup = ++cursor.lookups;
+        var _ = finding.thenAccept(position -> stream.execute(() -> {
+            // Another seek may have come meanwhile.
+            if (lookup == cursor.lookups && cursor.unresolvedStart != null) {
+                cursor.resting = false;
+                begin(cursor, start, position);
+                awaken(cursor);
+            }
+        }));
+    }
+
+    private void begin(Cursor cursor, StartPosition start, Position position) {
+        switch (position) {
+            case Position.At(var offset) -> cursor.moveTo(offset.value());
+            case Position.Failed(var problem) -> {
+                if (remote.isPresent() && Routes.goesElsewhere(problem)) {
+                    cursor.release();
+                    cursor.unresolvedStart = start;
+                    cursor.halted = false;
+                    remote.get().rest(cursor);
+                } else {
+                    halt(cursor, problem);
+                }
+            }
+        }
+    }
+
+    private @Nullable Cursor find(int assignment) {
+        var cursor = cursors.get(assignment);
+        if (cursor == null) {
+            responses.sendProblem(
+                    assignment, ServerProblems.invalidRequest("the stream has no assignment " + assignment));
+        }
+        return cursor;
+    }
+
+    private void makeReady(Cursor cursor) {
+        if (cursor.wantsData() && !cursor.queued) {
+            cursor.queued = true;
+            ready.add(cursor);
+        }
+    }
+
+    /// Whether there is something to send that the client has given credit for.
+    boolean hasMore() {
+        return sender.hasCredit() && !ready.isEmpty();
+    }
+
+    /// Sends until there is nothing to send, no credit, or no room in the transport.
+    @Override
+    public void pump() {
+        for (var messages = 0; stream.canSend() && sender.hasCredit(); messages++) {
+            var cursor = ready.poll();
+            if (cursor == null) {
+                break;
+            }
+            if (messages == MESSAGES_A_PUMP_MAX) {
+                ready.addFirst(cursor);
+                stream.wake();
+                break;
+            }
+            cursor.queued = false;
+            if (cursor.wantsData()) {
+                deliverOrHalt(cursor);
+                makeReady(cursor);
+            }
+        }
+        // What comes from other leaders meanwhile would lie here until the client may have it.
+        var wanted = responses.isHeld() ? 0 : sender.creditBytes();
+        remote.ifPresent(sources -> sources.flush(wanted));
+        stream.comeBackForRoom();
+    }
+
+    /// A fault costs its own partition only, and the reader hears of it.
+    private void deliverOrHalt(Cursor cursor) {
+        try {
+            deliver(cursor);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("{} could not be read for a consumer", cursor.id, e);
+            halt(cursor, ServerProblems.internal("the partition could not be read: see the broker's log"));
+        }
+    }
+
+    private void deliver(Cursor cursor) {
+        if (!subscriptions.stillExists(cursor.id)) {
+            halt(cursor, ServerProblems.unknownTopic(cursor.topic));
+            return;
+        }
+        var start = cursor.unresolvedStart;
+        if (start == null) {
+            turn.take(cursor);
+        } else {
+            moveTo(cursor, start);
+        }
+    }
+
+    /// Tells of partitions that can be read in this rack.
+    void offerPreferred(String rack) {
+        cursors.values().stream()
+                .filter(cursor -> !cursor.paused && !cursor.halted && cursor.unresolvedStart == null)
+                .forEach(cursor -> subscriptions
+                        .preferred(rack, cursor.id)
+                        .ifPresent(replica -> responses.send(ConsumeResponse.newBuilder()
+                                .setPreferred(PreferredPartition.newBuilder()
+                                        .setAssignment(cursor.assignment)
+                                        .setReplica(replica))
+                                .build())));
+    }
+
+    /// Tells the reader of which partitions it has not been sent everything.
+    void tellLag(long nowMillis) {
+        var lag = Lag.newBuilder();
+        cursors.values().forEach(cursor -> reader.lag(cursor, nowMillis).ifPresent(lag::addPartitions));
+        if (lag.getPartitionsCount() > 0) {
+            responses.send(ConsumeResponse.newBuilder().setLag(lag).build());
+        }
+    }
+
+    /// The cursor may have more: the watermark has passed its position, its partition's role has changed, its
+    /// leader has sent something.
+    @Override
+    public void awaken(Cursor cursor) {
+        cursor.unwatch();
+        makeReady(cursor);
+        pump();
+    }
+
+    @Override
+    public void halt(Cursor cursor, Problem problem) {
+        cursor.halted = true;
+        cursor.release();
+        responses.sendProblem(cursor.assignment, problem);
+    }
+
+    @Override
+    public void close() {
+        cursors.values().forEach(Cursor::release);
+        remote.ifPresent(RemoteSources::close);
+    }
+}

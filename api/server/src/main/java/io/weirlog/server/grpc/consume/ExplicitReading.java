@@ -1,0 +1,81 @@
+package io.weirlog.server.grpc.consume;
+
+import io.weirlog.v1.ConsumeInitial;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.ExplicitPartition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Begins to read on a stream the partitions that its client names. On the stream's sequential executor.
+final class ExplicitReading {
+    private final ConsumeStream stream;
+    private final Subscriptions subscriptions;
+    private final ConsumeInitial initial;
+    private final boolean mayAsk;
+    private int lastAssignment;
+    private boolean waiting;
+
+    /// @param mayAsk whether other brokers may be asked
+    ExplicitReading(ConsumeStream stream, Subscriptions subscriptions, ConsumeInitial initial, boolean mayAsk) {
+        this.stream = stream;
+        this.subscriptions = subscriptions;
+        this.initial = initial;
+        this.mayAsk = mayAsk;
+    }
+
+    /// Whether it is being looked up where partitions begin: the client's next request has to wait.
+    boolean isWaiting() {
+        return waiting;
+    }
+
+    /// Finds where the first partitions begin.
+    void begin(Consumer<Subscriptions.Begun> next) {
+        var partitions = initial.getPartitions().getPartitionsList();
+        await(subscriptions.onceKnown(partitions), _ -> begin(subscriptions.resolve(initial), next));
+    }
+
+    /// Reads these, too.
+    void assign(List<ExplicitPartition> partitions, Delivery delivery) {
+        await(
+                subscriptions.onceKnown(partitions),
+                _ -> begin(subscriptions.explicit(initial, partitions, delivery.size(), lastAssignment), begun -> {
+                    delivery.add(begun.cursors());
+                    tell(begun);
+                    stream.wake();
+                }));
+    }
+
+    private void begin(Subscriptions.Resolved resolved, Consumer<Subscriptions.Begun> next) {
+        switch (resolved) {
+            case Subscriptions.Resolved.Refused(var problem) -> stream.fail(problem);
+            case Subscriptions.Resolved.Begin(var beginnings) -> {
+                lastAssignment += beginnings.size();
+                await(subscriptions.begin(beginnings, mayAsk), next);
+            }
+        }
+    }
+
+    void tell(Subscriptions.Begun begun) {
+        var responses = stream.responses();
+        responses.send(
+                ConsumeResponse.newBuilder().setAssigned(begun.assigned()).build());
+        begun.problems().forEach(problem -> responses.sendProblem(problem.getAssignment(), problem.getProblem()));
+    }
+
+    /// Goes on once that is there; until then no other request is handled.
+    private <T> void await(CompletableFuture<T> coming, Consumer<T> next) {
+        if (coming.isDone()) {
+            next.accept(coming.join());
+            return;
+        }
+        waiting = true;
+        var _ = coming.thenAccept(there -> stream.execute(() -> {
+            waiting = false;
+            next.accept(there);
+            if (!waiting) {
+                stream.responses().requestNext();
+            }
+        }));
+    }
+}

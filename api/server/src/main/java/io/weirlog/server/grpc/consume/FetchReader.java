@@ -1,0 +1,235 @@
+package io.weirlog.server.grpc.consume;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.network.SlicePayload;
+import io.weirlog.server.partition.AbortedBatches;
+import io.weirlog.server.partition.IsolationLevel;
+import io.weirlog.server.partition.PartitionReadResult;
+import io.weirlog.server.partition.PreferredReplicas;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.v1.ConsumedRecordList;
+import io.weirlog.v1.FetchPartition;
+import io.weirlog.v1.FetchRequest;
+import io.weirlog.v1.FetchedPartition;
+import io.weirlog.v1.RecordForm;
+import io.weirlog.wire.Payload;
+import io.weirlog.wire.ReceivedPayload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/// Reads for one fetch from the partitions that this broker holds, as they are now.
+public final class FetchReader {
+    private static final int RECORDS_MAX = 100_000;
+
+    private final TopicLookup topics;
+    private final PartitionReader reader;
+    private final FetchRequest request;
+    private final IsolationLevel isolation;
+
+    public FetchReader(TopicLookup topics, PartitionReader reader, FetchRequest request) {
+        this.topics = topics;
+        this.reader = reader;
+        this.request = request;
+        this.isolation = IsolationLevel.of(request.getIsolation());
+    }
+
+    boolean wantsRecords() {
+        return request.getForm() != RecordForm.RECORD_FORM_BATCHES;
+    }
+
+    /// Reads these, in their order. It is done at once, unless one is to be refused: then this broker makes sure
+    /// first that it still leads it.
+    ///
+    /// @param bytesMax of all together; a first batch may go beyond
+    public CompletableFuture<List<FetchedEntry>> read(List<FetchPartition> wanted, long bytesMax) {
+        List<CompletableFuture<FetchedEntry>> entries = new ArrayList<>(wanted.size());
+        var bytesLeft = bytesMax;
+        for (var each : wanted) {
+            var entry = read(each, bytesLeft);
+            // What is not known yet is a refusal: it takes no room.
+            bytesLeft -= entry.isDone() ? entry.join().sizeBytes() : 0;
+            entries.add(entry);
+        }
+        return CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> entries.stream().map(CompletableFuture::join).toList());
+    }
+
+    private CompletableFuture<FetchedEntry> read(FetchPartition wanted, long bytesLeft) {
+        var entry = FetchedPartition.newBuilder().setTopic(wanted.getTopic()).setPartition(wanted.getPartition());
+        return read(wanted, entry, bytesLeft);
+    }
+
+    private static FetchedEntry empty(FetchedPartition.Builder entry) {
+        return new FetchedEntry(entry.build(), Payload.NONE);
+    }
+
+    private CompletableFuture<FetchedEntry> read(
+            FetchPartition wanted, FetchedPartition.Builder entry, long bytesLeft) {
+        switch (topics.find(wanted.getTopic(), wanted.getTopicId(), OptionalInt.of(wanted.getPartition()))) {
+            case TopicLookup.Found.Nothing(var problem) -> {
+                return CompletableFuture.completedFuture(empty(entry.setProblem(problem)));
+            }
+            case TopicLookup.Found.Topic(var topic) -> {
+                var id = new TopicPartition(topic.id(), wanted.getPartition());
+                topics.leader(id).ifPresent(entry::setLeader);
+                new PreferredReplicas(topics).in(request.getRack(), id).ifPresent(entry::setPreferredReplica);
+                if (bytesLeft <= 0) {
+                    return CompletableFuture.completedFuture(empty(entry.setNextOffset(wanted.getOffset())));
+                }
+                return read(id, wanted, entry, bytesLeft);
+            }
+        }
+    }
+
+    private CompletableFuture<FetchedEntry> read(
+            TopicPartition id, FetchPartition wanted, FetchedPartition.Builder entry, long bytesLeft) {
+        var lastEpoch = wanted.hasLastLeaderEpoch() ? OptionalInt.of(wanted.getLastLeaderEpoch()) : OptionalInt.empty();
+        var maxBytes = bytesMax(wanted, bytesLeft);
+        var read = new PartitionReader.Wanted(
+                wanted.getTopic(),
+                id,
+                wanted.getOffset(),
+                lastEpoch,
+                !request.getRack().isEmpty(),
+                isolation);
+        return reader.read(read, (int) Math.min(maxBytes, Integer.MAX_VALUE)).thenApply(outcome -> switch (outcome) {
+            case PartitionReader.Outcome.Failed(var problem) -> empty(entry.setProblem(problem));
+            case PartitionReader.Outcome.Data(var found) -> entry(id, wanted, entry, found, maxBytes);
+        });
+    }
+
+    private FetchedEntry entry(
+            TopicPartition id,
+            FetchPartition wanted,
+            FetchedPartition.Builder entry,
+            PartitionReadResult.Data found,
+            long maxBytes) {
+        var slice = found.slice();
+        entry.setLogStartOffset(found.logStartOffset().value())
+                .setHighWatermark(found.toldWatermark().value())
+                .setLastStableOffset(found.toldStableOffset().value())
+                .setNextOffset(Math.max(wanted.getOffset(), slice.nextOffset().value()));
+        var readTo = switch (isolation) {
+            case READ_UNCOMMITTED -> found.highWatermark();
+            case READ_COMMITTED -> found.lastStableOffset();
+        };
+        var aborted = AbortedBatches.ofLog(found.aborted());
+        if (!wantsRecords()) {
+            if (!aborted.isEmpty()) {
+                entry.addAllAbortedTransactions(aborted.transactions());
+            }
+            return new FetchedEntry(entry.build(), new SlicePayload(slice), readTo);
+        }
+        try (slice) {
+            if (slice.length() > 0) {
+                var room = new RecordCodec.Room(RECORDS_MAX, maxBytes);
+                put(reader.decode(id, slice, aborted, wanted.getOffset(), room), entry);
+            }
+            return new FetchedEntry(entry.build(), Payload.NONE, readTo);
+        }
+    }
+
+    /// The entry of another broker, which came in the encoded form, as this request wants it.
+    ///
+    /// @param bytesMax of the whole answer
+    FetchedEntry inWantedForm(FetchPartition wanted, FetchedEntry entry, long bytesMax) {
+        var id = topics.image()
+                .topic(wanted.getTopic())
+                .map(topic -> new TopicPartition(topic.id(), wanted.getPartition()));
+        if (!wantsRecords()
+                || id.isEmpty()
+                || entry.batches().isEmpty()
+                || !(entry.batches() instanceof ReceivedPayload batches)) {
+            return entry;
+        }
+        try (entry) {
+            var aborted = AbortedBatches.of(entry.partition().getAbortedTransactionsList());
+            var decoded = entry.partition().toBuilder().clearAbortedTransactions();
+            var room = new RecordCodec.Room(RECORDS_MAX, bytesMax(wanted, bytesMax));
+            put(reader.decode(id.get(), batches, aborted, wanted.getOffset(), decoded.getNextOffset(), room), decoded);
+            return new FetchedEntry(decoded.build(), Payload.NONE);
+        }
+    }
+
+    private static long bytesMax(FetchPartition wanted, long ofAll) {
+        return wanted.getMaxBytes() > 0 ? Math.min(wanted.getMaxBytes(), ofAll) : ofAll;
+    }
+
+    private static void put(PartitionReader.Decoded decoded, FetchedPartition.Builder entry) {
+        switch (decoded) {
+            case PartitionReader.Decoded.Failed(var problem) -> entry.setProblem(problem);
+            case PartitionReader.Decoded.Records(var records, var whole) -> {
+                entry.setRecords(ConsumedRecordList.newBuilder().addAllRecords(records));
+                if (!whole) {
+                    entry.setNextOffset(records.getLast().getOffset() + 1);
+                }
+            }
+        }
+    }
+
+    /// Whether what was read of a partition had nothing for the reader, such as aborted records alone, and there is
+    /// more behind it: the reader has to go on from there.
+    boolean mustGoOn(List<FetchedEntry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            var found = entries.get(i).partition();
+            if (entries.get(i).sizeBytes() == 0
+                    && found.getNextOffset() > request.getPartitions(i).getOffset()
+                    && found.getNextOffset() < end(found)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether a partition has records before its end that cannot be read yet: its leader is new, and about to
+    /// hear from its followers.
+    boolean isComing(FetchedEntry entry) {
+        var found = entry.partition();
+        return !found.hasProblem() && entry.sizeBytes() == 0 && found.getNextOffset() < end(found);
+    }
+
+    /// Where everything ends that the reader may have for now.
+    long end(FetchedPartition found) {
+        return switch (isolation) {
+            case READ_UNCOMMITTED -> found.getHighWatermark();
+            case READ_COMMITTED -> found.getLastStableOffset();
+        };
+    }
+
+    /// Wakes once there is more than was read here.
+    ReplicaManager.Watch watch(ReplicaManager partitions, FetchedEntry entry, Runnable wake) {
+        var found = entry.partition();
+        var id = topics.image()
+                .topic(found.getTopic())
+                .map(topic -> new TopicPartition(topic.id(), found.getPartition()));
+        if (id.isEmpty()) {
+            return () -> {};
+        }
+        return switch (isolation) {
+            case READ_UNCOMMITTED -> partitions.watch(id.get(), entry.readTo(), wake);
+            case READ_COMMITTED -> partitions.watchStable(id.get(), entry.readTo(), wake);
+        };
+    }
+
+    /// What was read, in the order of the request, within the bytes that one answer may have: what comes too late is
+    /// left for the next fetch.
+    static void fit(FetchRequest request, List<FetchedEntry> entries, long bytesMax) {
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            var entry = entries.get(i);
+            if (bytes > 0 && bytes + entry.sizeBytes() > bytesMax) {
+                entry.close();
+                var later = entry.partition().toBuilder()
+                        .clearRecords()
+                        .setNextOffset(request.getPartitions(i).getOffset());
+                entries.set(i, new FetchedEntry(later.build(), Payload.NONE));
+            } else {
+                bytes += entry.sizeBytes();
+            }
+        }
+    }
+}

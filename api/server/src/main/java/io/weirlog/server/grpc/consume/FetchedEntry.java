@@ -1,0 +1,40 @@
+package io.weirlog.server.grpc.consume;
+
+import io.weirlog.common.Offset;
+import io.weirlog.v1.FetchResponse;
+import io.weirlog.v1.FetchedPartition;
+import io.weirlog.wire.Framed;
+import io.weirlog.wire.Payload;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What a fetch found in one partition.
+///
+/// @param batches the encoded form's bytes, if that is the form; owned by the entry
+/// @param readTo of this broker's own replica: there is more once the watermark, or the last stable offset, has passed
+///     this
+public record FetchedEntry(FetchedPartition partition, Payload batches, Offset readTo) implements AutoCloseable {
+    FetchedEntry(FetchedPartition partition, Payload batches) {
+        this(partition, batches, new Offset(partition.getHighWatermark()));
+    }
+
+    long sizeBytes() {
+        long records = partition.hasRecords() ? partition.getRecords().getSerializedSize() : 0;
+        return records + batches.length();
+    }
+
+    static Framed<FetchResponse> response(List<FetchedEntry> entries) {
+        var response = FetchResponse.newBuilder();
+        List<Payload> payloads = new ArrayList<>(entries.size());
+        for (var entry : entries) {
+            response.addPartitions(entry.partition);
+            payloads.add(entry.batches);
+        }
+        return new Framed<>(response.build(), payloads);
+    }
+
+    @Override
+    public void close() {
+        batches.close();
+    }
+}

@@ -1,0 +1,152 @@
+package io.weirlog.server.grpc.consume;
+
+import io.grpc.Status;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.grpc.group.GroupPort;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.v1.Commit;
+import io.weirlog.v1.CommitOffsetsRequest;
+import io.weirlog.v1.CommitOffsetsResponse;
+import io.weirlog.v1.CommitPosition;
+import io.weirlog.v1.Committed;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.OffsetCommit;
+import io.weirlog.v1.PartitionProblem;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// What a stream commits for its group, and what it is told of that: each position by itself. Used on the stream's
+/// sequential executor only.
+final class GroupCommits {
+    private final GroupPort port;
+    private final GroupMembership.Stream stream;
+    private final CommitLane lane;
+    /// Commits whose answers the client has not been told.
+    private int untold;
+    private CompletableFuture<Void> allTold = CompletableFuture.completedFuture(null);
+
+    GroupCommits(GroupPort port, GroupMembership.Stream stream, long callMillisMax) {
+        this.port = port;
+        this.stream = stream;
+        this.lane = new CommitLane(port::commit, callMillisMax, System::nanoTime);
+    }
+
+    /// Completes when everything so far is answered, well or not.
+    CompletableFuture<Void> settled() {
+        return lane.settled();
+    }
+
+    /// Completes when the client has been told all answers; never, if the stream ends before.
+    CompletableFuture<Void> told() {
+        return allTold;
+    }
+
+    /// @param member as whom to commit, without offsets
+    /// @param owned by the numbers of their assignments
+    /// @param lastAssignment the highest number that the client has heard of
+    void commit(Commit commit, CommitOffsetsRequest member, Map<Integer, TopicPartition> owned, int lastAssignment) {
+        if (commit.getPositionsCount() > ConsumeStream.NAMED_MAX) {
+            var tooMany = "a commit has at most " + ConsumeStream.NAMED_MAX + " positions";
+            tell(commit, List.of(), ServerProblems.invalidRequest(tooMany));
+            return;
+        }
+        var request = member.toBuilder();
+        List<CommitPosition> sent = new ArrayList<>();
+        List<PartitionProblem> refused = new ArrayList<>();
+        for (var position : commit.getPositionsList()) {
+            var partition = owned.get(position.getAssignment());
+            if (partition == null) {
+                refused.add(problem(position, notOwned(position.getAssignment(), lastAssignment)));
+                continue;
+            }
+            port.reached(partition, stream.reached(position.getAssignment()));
+            request.addOffsets(offset(partition, position));
+            sent.add(position);
+        }
+        if (sent.isEmpty()) {
+            tell(commit, refused, refused.isEmpty() ? ServerProblems.invalidRequest("a commit of nothing") : null);
+            return;
+        }
+        var answer = lane.commit(request.build());
+        if (answer.isEmpty()) {
+            var full = "commits of one stream that wait (" + CommitLane.WAITING_MAX + ")";
+            tell(commit, List.of(), ServerProblems.overloaded(full));
+            return;
+        }
+        if (untold++ == 0) {
+            allTold = new CompletableFuture<>();
+        }
+        var _ = answer.get()
+                .whenComplete((response, failure) -> stream.execute(() -> {
+                    if (failure != null) {
+                        tell(commit, List.of(), GroupMembership.problem(failure));
+                    } else {
+                        addProblems(sent, response, refused);
+                        tell(commit, refused, null);
+                    }
+                    if (--untold == 0) {
+                        allTold.complete(null);
+                    }
+                }));
+    }
+
+    /// The client may have committed before it heard that it has lost the partition.
+    private static Problem notOwned(int assignment, int lastAssignment) {
+        return assignment > 0 && assignment <= lastAssignment
+                ? Problems.problem(
+                        Status.Code.ABORTED,
+                        ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED,
+                        "the partition of assignment " + assignment
+                                + " is not the member's any more: whoever owns it now reads from the last commit that"
+                                + " was made")
+                : ServerProblems.invalidRequest(
+                        "the stream has no assignment " + assignment + ": its position was not committed");
+    }
+
+    private static OffsetCommit offset(TopicPartition partition, CommitPosition position) {
+        var offset = OffsetCommit.newBuilder()
+                .setTopicId(TopicLookup.bytes(partition.topicId()))
+                .setPartition(partition.partition())
+                .setNextOffset(position.getNextOffset())
+                .setNote(position.getNote());
+        if (position.hasLastLeaderEpoch()) {
+            offset.setLeaderEpoch(position.getLastLeaderEpoch());
+        }
+        return offset.build();
+    }
+
+    /// @param response one result for each position that was sent
+    private static void addProblems(
+            List<CommitPosition> sent, CommitOffsetsResponse response, List<PartitionProblem> problems) {
+        for (int i = 0; i < response.getResultsCount(); i++) {
+            if (response.getResults(i).hasProblem()) {
+                problems.add(problem(sent.get(i), response.getResults(i).getProblem()));
+            }
+        }
+    }
+
+    private static PartitionProblem problem(CommitPosition position, Problem problem) {
+        return PartitionProblem.newBuilder()
+                .setAssignment(position.getAssignment())
+                .setProblem(problem)
+                .build();
+    }
+
+    /// @param whole what kept the commit from being made at all
+    private void tell(Commit commit, List<PartitionProblem> problems, @Nullable Problem whole) {
+        var committed = Committed.newBuilder().setCommitId(commit.getCommitId()).addAllProblems(problems);
+        if (whole != null) {
+            committed.setProblem(whole);
+        } else if (!problems.isEmpty()) {
+            committed.setProblem(problems.getFirst().getProblem());
+        }
+        stream.send(ConsumeResponse.newBuilder().setCommitted(committed).build());
+    }
+}

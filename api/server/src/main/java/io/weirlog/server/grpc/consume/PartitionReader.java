@@ -1,0 +1,199 @@
+package io.weirlog.server.grpc.consume;
+
+import com.google.protobuf.Duration;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogSlice;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.record.CheckedBatches;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.partition.AbortedBatches;
+import io.weirlog.server.partition.Backlog;
+import io.weirlog.server.partition.IsolationLevel;
+import io.weirlog.server.partition.PartitionRead;
+import io.weirlog.server.partition.PartitionReadResult;
+import io.weirlog.server.partition.PartitionReads;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.v1.ConsumedRecord;
+import io.weirlog.v1.PartitionLag;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.ReceivedPayload;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads this broker's partitions for gRPC clients: what [PartitionReads] says in the contract's words, and batches as
+/// plain records.
+public final class PartitionReader {
+    static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
+
+    private final TopicLookup topics;
+    private final PartitionReads reads;
+    private final ReadProblems problems;
+    private final BatchUnpacker unpacking;
+    /// Clients repeat the read of a damaged batch without end.
+    private final LogRateLimiter budget =
+            new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
+
+    PartitionReader(TopicLookup topics, PartitionReads reads, int decompressedBytesMax) {
+        this.topics = topics;
+        this.reads = reads;
+        this.problems = new ReadProblems(topics);
+        this.unpacking = new BatchUnpacker(decompressedBytesMax);
+    }
+
+    /// What is wanted of a partition.
+    ///
+    /// @param lastEpoch the leader epoch of the record before `from`, as the client gives it
+    /// @param fromFollower whether a follower will do
+    record Wanted(
+            String topic,
+            TopicPartition id,
+            long from,
+            OptionalInt lastEpoch,
+            boolean fromFollower,
+            IsolationLevel isolation) {}
+
+    /// What one read came to.
+    sealed interface Outcome {
+        /// @param found its slice is owned by the receiver
+        record Data(PartitionReadResult.Data found) implements Outcome {}
+
+        record Failed(Problem problem) implements Outcome {}
+    }
+
+    /// @return complete if there is data; a problem may take a moment, and comes on any thread
+    CompletableFuture<Outcome> read(Wanted wanted, int maxBytes) {
+        if (wanted.lastEpoch().orElse(0) < 0) {
+            return CompletableFuture.completedFuture(
+                    new Outcome.Failed(ServerProblems.invalidRequest("`last_leader_epoch` is negative")));
+        }
+        var lastEpoch = wanted.lastEpoch().isPresent()
+                ? Optional.of(new LeaderEpoch(wanted.lastEpoch().getAsInt()))
+                : Optional.<LeaderEpoch>empty();
+        var read = new PartitionRead(
+                wanted.id(), wanted.from(), lastEpoch, maxBytes, wanted.isolation(), wanted.fromFollower());
+        return reads.read(read).thenApply(outcome -> switch (outcome) {
+            case PartitionReadResult.Data data -> new Outcome.Data(data);
+            case PartitionReadResult.Refused(var refusal) ->
+                new Outcome.Failed(problems.of(wanted.topic(), wanted.id(), wanted.from(), refusal));
+        });
+    }
+
+    /// The epoch of the record before `offset`, for the reader's next read; empty if that is not known.
+    OptionalInt epochBefore(TopicPartition id, long offset) {
+        return reads.epochBefore(id, offset)
+                .map(epoch -> OptionalInt.of(epoch.value()))
+                .orElseGet(OptionalInt::empty);
+    }
+
+    /// How far a reader is behind; empty if it has everything, as far as this broker knows.
+    Optional<PartitionLag> lag(Cursor cursor, long nowMillis) {
+        var known =
+                Math.max(cursor.highWatermark, reads.highWatermark(cursor.id).orElse(0));
+        if (cursor.unresolvedStart != null || known <= cursor.position) {
+            return Optional.empty();
+        }
+        var lag = PartitionLag.newBuilder().setAssignment(cursor.assignment).setRecords(known - cursor.position);
+        var backlog = reads.backlog(cursor.id, cursor.position, false);
+        backlog.map(Backlog::firstMillis).orElseGet(OptionalLong::empty).ifPresent(time -> {
+            var millis = Math.max(0, nowMillis - time);
+            lag.setAge(Duration.newBuilder().setSeconds(millis / 1000).setNanos((int) (millis % 1000) * 1_000_000));
+        });
+        return Optional.of(lag.build());
+    }
+
+    /// Reports damage in a slice that is sent encoded. A client that finds damage cannot report it, but reads there
+    /// again. So the first read after a start or a seek is validated, and the repair need not wait for the
+    /// scrubber.
+    void validate(TopicPartition id, LogSlice slice, long firstOffset) {
+        var endOffset = slice.nextOffset().value();
+        var bytes = ByteBuffer.allocate(slice.length());
+        try {
+            slice.copyTo(bytes);
+            var batches = new CheckedBatches(bytes.flip(), firstOffset, endOffset);
+            while (batches.hasNext()) {
+                var _ = batches.next();
+            }
+        } catch (MalformedBatchException e) {
+            reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), Optional.empty());
+        } catch (IOException e) {
+            reads.logFailure(id, e);
+        }
+    }
+
+    /// Plain records, or what keeps them from being read.
+    sealed interface Decoded {
+        /// @param whole whether there are no more in what was read
+        record Records(List<ConsumedRecord> records, boolean whole) implements Decoded {}
+
+        record Failed(Problem problem) implements Decoded {}
+    }
+
+    /// The records of a slice from `firstOffset` on, as far as there is room.
+    Decoded decode(TopicPartition id, LogSlice slice, AbortedBatches aborted, long firstOffset, RecordCodec.Room room) {
+        var bytes = ByteBuffer.allocate(slice.length());
+        try {
+            slice.copyTo(bytes);
+        } catch (IOException e) {
+            return new Decoded.Failed(ReadProblems.of(reads.refusal(id, e)));
+        }
+        return decode(id, bytes.flip(), aborted, firstOffset, slice.nextOffset().value(), room);
+    }
+
+    /// The same of batches that another broker has sent: of a copy, for their memory is not theirs for long.
+    ///
+    /// @param endOffset the `next_offset` that came with them
+    Decoded decode(
+            TopicPartition id,
+            ReceivedPayload batches,
+            AbortedBatches aborted,
+            long firstOffset,
+            long endOffset,
+            RecordCodec.Room room) {
+        var bytes = ByteBuffer.allocate(batches.length());
+        bytes.put(batches.buffer().duplicate());
+        return decode(id, bytes.flip(), aborted, firstOffset, endOffset, room);
+    }
+
+    private Decoded decode(
+            TopicPartition id,
+            ByteBuffer bytes,
+            AbortedBatches aborted,
+            long firstOffset,
+            long endOffset,
+            RecordCodec.Room room) {
+        // A first batch that is larger than what was asked for comes whole, unless it is larger still without
+        // compression: few clients take a message of any size.
+        var most = new RecordCodec.Room(room.records(), Math.max(room.bytes(), bytes.remaining()));
+        try {
+            return unpacking
+                    .decode(bytes, aborted, firstOffset, endOffset, most)
+                    .<Decoded>map(decoded -> new Decoded.Records(decoded.records(), decoded.whole()))
+                    .orElseGet(
+                            () -> new Decoded.Failed(ServerProblems.overloaded("memory for records to be unpacked")));
+        } catch (MalformedBatchException e) {
+            reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), topics.leader(id));
+            budget.take(System.nanoTime())
+                    .ifPresent(leftOut -> LOG.error(
+                            "a batch of {} at or after offset {} cannot be decoded; {} more such reads were not logged",
+                            id,
+                            firstOffset,
+                            leftOut,
+                            e));
+            return new Decoded.Failed(ServerProblems.logCorrupt(
+                    "a batch at or after offset " + firstOffset + " cannot be decoded: " + e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.weirlog.server.grpc.consume;
+
+import io.weirlog.common.Offset;
+import io.weirlog.server.relay.Routes;
+import io.weirlog.v1.ListOffsetsPartition;
+import io.weirlog.v1.ListOffsetsRequest;
+import io.weirlog.v1.ListedOffset;
+import io.weirlog.v1.StartPosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Finds where cursors begin: here if this broker can tell, or else by asking the leaders, all in one go.
+final class StartPositions {
+    private final OffsetReader reader;
+    private final OffsetLookups offsets;
+
+    StartPositions(OffsetReader reader, OffsetLookups offsets) {
+        this.reader = reader;
+        this.offsets = offsets;
+    }
+
+    /// One position for each, in their order. Never fails.
+    ///
+    /// @param mayAsk whether other brokers may be asked
+    CompletableFuture<List<Position>> find(List<Subscriptions.Beginning> beginnings, boolean mayAsk) {
+        var here = beginnings.stream().map(each -> here(each, mayAsk)).toList();
+        return CompletableFuture.allOf(here.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(_ -> {
+                    var found = here.stream().map(CompletableFuture::join).toList();
+                    return mayAsk ? elsewhere(beginnings, found) : CompletableFuture.completedFuture(found);
+                });
+    }
+
+    private CompletableFuture<Position> here(Subscriptions.Beginning beginning, boolean mayAsk) {
+        var cursor = beginning.cursor();
+        var start = beginning.start();
+        return reader.resolve(cursor, start)
+                // An offset is left to the first read, with the epoch before it: a truncation shows there.
+                .thenApply(here -> mayAsk && start.hasOffset() && start.getOffset() >= 0 && isForTheLeader(here)
+                        ? new Position.At(new Offset(start.getOffset()))
+                        : here);
+    }
+
+    /// Asks the leaders for what this broker cannot tell.
+    private CompletableFuture<List<Position>> elsewhere(List<Subscriptions.Beginning> beginnings, List<Position> here) {
+        var queries = new Queries();
+        for (int i = 0; i < here.size(); i++) {
+            if (isForTheLeader(here.get(i))) {
+                queries.add(i, beginnings.get(i));
+            }
+        }
+        return queries.indexes.isEmpty()
+                ? CompletableFuture.completedFuture(here)
+                : offsets.list(queries.request.build()).thenApply(listed -> queries.answer(listed, here));
+    }
+
+    private static boolean isForTheLeader(Position position) {
+        return position instanceof Position.Failed(var problem) && Routes.goesElsewhere(problem);
+    }
+
+    private static final class Queries {
+        final ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
+        /// Which beginning each query is for.
+        final List<Integer> indexes = new ArrayList<>();
+
+        void add(int index, Subscriptions.Beginning beginning) {
+            if (beginning.start().hasTimestamp()) {
+                // Looked up before the search: what is written between the two is not skipped.
+                add(
+                        index,
+                        beginning.cursor(),
+                        StartPosition.newBuilder()
+                                .setLatest(StartPosition.Latest.getDefaultInstance())
+                                .build());
+            }
+            add(index, beginning.cursor(), beginning.start());
+        }
+
+        private void add(int index, Cursor cursor, StartPosition start) {
+            var asked = start.getPositionCase() == StartPosition.PositionCase.POSITION_NOT_SET
+                    ? StartPosition.newBuilder()
+                            .setEarliest(StartPosition.Earliest.getDefaultInstance())
+                            .build()
+                    : start;
+            // The same for all cursors of a stream.
+            request.setIsolation(cursor.isolation.message());
+            request.addPartitions(ListOffsetsPartition.newBuilder()
+                    .setTopic(cursor.topic)
+                    .setPartition(cursor.id.partition())
+                    .setPosition(asked));
+            indexes.add(index);
+        }
+
+        /// What was found, in the place of what this broker said; where no record is that young, the end stands.
+        List<Position> answer(List<ListedOffset> listed, List<Position> here) {
+            List<Position> found = new ArrayList<>(here);
+            for (int i = 0; i < listed.size(); i++) {
+                int index = indexes.get(i);
+                var isSecond = i > 0 && indexes.get(i - 1) == index;
+                var offset = listed.get(i);
+                if (offset.hasProblem()) {
+                    found.set(index, new Position.Failed(offset.getProblem()));
+                } else if (offset.hasOffset() && !(isSecond && found.get(index) instanceof Position.Failed)) {
+                    found.set(index, new Position.At(new Offset(offset.getOffset())));
+                }
+            }
+            return found;
+        }
+    }
+}

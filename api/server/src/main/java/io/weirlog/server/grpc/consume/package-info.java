@@ -1,0 +1,5 @@
+/// Reads: fetches, consumer streams and offset lookups.
+@NullMarked
+package io.weirlog.server.grpc.consume;
+
+import org.jspecify.annotations.NullMarked;

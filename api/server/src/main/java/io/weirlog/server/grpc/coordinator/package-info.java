@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.grpc.coordinator;
+
+import org.jspecify.annotations.NullMarked;

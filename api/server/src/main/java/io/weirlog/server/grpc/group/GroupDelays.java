@@ -1,0 +1,56 @@
+package io.weirlog.server.grpc.group;
+
+import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.v1.GroupDelay;
+import io.weirlog.v1.GroupDelayKind;
+import java.util.Collection;
+import java.util.List;
+
+/// What keeps groups from being stable, as messages.
+final class GroupDelays {
+    private GroupDelays() {}
+
+    static GroupDelay message(io.weirlog.coordinator.group.GroupDelay delay, MetadataImage image) {
+        return switch (delay) {
+            case io.weirlog.coordinator.group.GroupDelay.Regrouping() ->
+                GroupDelay.newBuilder()
+                        .setKind(GroupDelayKind.GROUP_DELAY_KIND_REGROUPING)
+                        .build();
+            case io.weirlog.coordinator.group.GroupDelay.Revoking revoking ->
+                GroupDelay.newBuilder()
+                        .setKind(GroupDelayKind.GROUP_DELAY_KIND_REVOKING)
+                        .setMemberId(revoking.member().value())
+                        .addAllPartitions(GroupTopics.messages(revoking.partitions(), image))
+                        .setLastsFor(GroupResponses.duration(revoking.heldMillis()))
+                        .setSilentFor(GroupResponses.duration(revoking.silentMillis()))
+                        .setEndsWithin(GroupResponses.duration(revoking.fencedMillis()))
+                        .build();
+            case io.weirlog.coordinator.group.GroupDelay.Waiting waiting ->
+                GroupDelay.newBuilder()
+                        .setKind(GroupDelayKind.GROUP_DELAY_KIND_WAITING)
+                        .setMemberId(waiting.member().value())
+                        .addAllPartitions(GroupTopics.messages(waiting.partitions(), image))
+                        .addAllAwaitedMemberIds(names(waiting.holders()))
+                        .build();
+            case io.weirlog.coordinator.group.GroupDelay.Joining joining ->
+                GroupDelay.newBuilder()
+                        .setKind(GroupDelayKind.GROUP_DELAY_KIND_JOINING)
+                        .addAllAwaitedMemberIds(names(joining.missing()))
+                        .setLastsFor(GroupResponses.duration(joining.lastsMillis()))
+                        .setEndsWithin(GroupResponses.duration(joining.endsMillis()))
+                        .setCause(joining.cause())
+                        .build();
+            case io.weirlog.coordinator.group.GroupDelay.Assigning assigning ->
+                GroupDelay.newBuilder()
+                        .setKind(GroupDelayKind.GROUP_DELAY_KIND_ASSIGNING)
+                        .addAllAwaitedMemberIds(names(assigning.leader()))
+                        .setCause(assigning.cause())
+                        .build();
+        };
+    }
+
+    private static List<String> names(Collection<MemberId> members) {
+        return members.stream().map(MemberId::value).toList();
+    }
+}

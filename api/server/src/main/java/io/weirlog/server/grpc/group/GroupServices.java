@@ -1,0 +1,214 @@
+package io.weirlog.server.grpc.group;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.metadata.MetadataClient;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.MarkerAppendResult;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.config.LagDetail;
+import io.weirlog.server.coordinator.CoordinatorPartitions;
+import io.weirlog.server.coordinator.Coordinators;
+import io.weirlog.server.coordinator.TopicCreation;
+import io.weirlog.server.group.GroupKind;
+import io.weirlog.server.group.LocalGroups;
+import io.weirlog.server.group.OffsetsTopic;
+import io.weirlog.server.group.TransactionConfirmations;
+import io.weirlog.server.group.TransactionEnds;
+import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
+import io.weirlog.server.partition.OpenTransactions;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.relay.Relay;
+import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.v1.CommitOffsetsRequest;
+import io.weirlog.v1.CommitOffsetsResponse;
+import io.weirlog.v1.FetchOffsetsRequest;
+import io.weirlog.v1.FetchOffsetsResponse;
+import io.weirlog.v1.HeartbeatRequest;
+import io.weirlog.v1.HeartbeatResponse;
+import io.weirlog.v1.LeaveRequest;
+import io.weirlog.v1.LeaveResponse;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/// This broker's part in consumer groups: the coordinators of those whose partition of `__offsets` it leads, and
+/// the way to all others.
+public final class GroupServices implements AutoCloseable {
+    private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
+
+    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("weirlog-groups-timer").factory());
+    private final Executor executor;
+    private final Coordinators<GroupRequest, GroupReply> coordinators;
+    private final TransactionConfirmations confirmations;
+    private final LocalGroups local;
+    private final CoordinatorCalls<GroupRequest, GroupReply> calls;
+    private final TransactionEnds ends;
+    private final GroupListing listing;
+    private final GroupLags lags;
+    private final OffsetCommits commits;
+    private final GroupsApi api;
+
+    /// @param config of the groups that this broker coordinates
+    /// @param executor runs what may block
+    /// @param transactions asked before offsets are to be committed in one
+    public GroupServices(
+            GroupConfig config,
+            TopicLookup topics,
+            ReplicaManager partitions,
+            MetadataClient metadata,
+            TopicOpenings openings,
+            Ways ways,
+            Executor executor,
+            OpenTransactions transactions) {
+        this.executor = executor;
+        this.coordinators = new Coordinators<>(
+                topics.self(),
+                new GroupKind(config),
+                new Coordinators.Surroundings(
+                        CoordinatorPartitions.of(partitions),
+                        ReplicationClock.SYSTEM,
+                        executor,
+                        timers,
+                        DECOMPRESSED_BYTES_MAX));
+        var creation = new TopicCreation(OffsetsTopic.TOPIC, topics, metadata, openings::await, executor);
+        this.confirmations = new TransactionConfirmations(transactions, topics, creation::attempt);
+        this.local = new LocalGroups(coordinators, creation::attempt, confirmations);
+        this.ends = new TransactionEnds(coordinators, topics);
+        this.calls = new CoordinatorCalls<>(topics, coordinators, creation, ways.relay(), RelayedRpc.GROUPS, executor);
+        this.listing = new GroupListing(topics, coordinators, ways.relay());
+        this.lags = new GroupLags(ways.ends(), InstantSource.system());
+        this.commits = new OffsetCommits(
+                commit -> OffsetCommits.place(commit, topics.image()),
+                KnownEnds.of(partitions),
+                ways.ends(),
+                coordinator(),
+                OffsetCommits.ASK_MILLIS_MAX);
+        this.api = new GroupsApi(
+                calls,
+                listing,
+                lags,
+                new NegativeOffsets(ways.ends()),
+                commits,
+                new OffsetResets(topics, calls, ways.ends(), InstantSource.system()));
+    }
+
+    private OffsetCommits.Coordinator coordinator() {
+        return new OffsetCommits.Coordinator() {
+            @Override
+            public CompletableFuture<CommitOffsetsResponse> commit(CommitOffsetsRequest request, long waitMillisMax) {
+                // It may be sent more than once on its way.
+                var named = request.hasRequestId()
+                        ? request
+                        : request.toBuilder()
+                                .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                                .build();
+                return named.hasTransaction()
+                        ? confirmations
+                                .confirmed(named)
+                                .thenComposeAsync(
+                                        confirmed -> calls.call(GroupRpcs.COMMIT_OFFSETS, confirmed, waitMillisMax),
+                                        RequestOrigin.keptBy(Runnable::run))
+                        : calls.call(GroupRpcs.COMMIT_OFFSETS, named, waitMillisMax);
+            }
+
+            @Override
+            public CompletableFuture<CommitOffsetsResponse> checkMember(
+                    CommitOffsetsRequest request, long waitMillisMax) {
+                var question = GroupRequests.memberCheck(request);
+                return calls.call(GroupRpcs.FETCH_OFFSETS, question, waitMillisMax)
+                        .thenApply(fetched -> CommitOffsetsResponse.newBuilder()
+                                .setCoordinator(fetched.getCoordinator())
+                                .build());
+            }
+        };
+    }
+
+    /// To other brokers.
+    public record Ways(Relay relay, LogEnds ends) {}
+
+    /// Ends a producer's transaction for the groups in a partition of `__offsets` that this broker coordinates:
+    /// their offsets are committed with it, or dropped. As [ReplicaManager#appendMarker], but what is done is
+    /// `AlreadyWritten`.
+    ///
+    /// @param epochRises does not matter here: the marker has the number of its transaction
+    /// @param deadlineNanos on the clock of [System#nanoTime]
+    public CompletableFuture<MarkerAppendResult> endOffsets(
+            int partition, TransactionMarker marker, boolean epochRises, long deadlineNanos) {
+        return ends.end(partition, marker, deadlineNanos);
+    }
+
+    /// Learns from the metadata what this broker leads.
+    public Coordinators<GroupRequest, GroupReply> coordinators() {
+        return coordinators;
+    }
+
+    /// For callers in this process.
+    public LocalGroups local() {
+        return local;
+    }
+
+    /// For clients.
+    public GroupsApi api() {
+        return api;
+    }
+
+    /// For the streams of consumers.
+    public GroupPort port() {
+        return new GroupPort() {
+            @Override
+            public CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, long waitMillisMax) {
+                return calls.call(GroupRpcs.HEARTBEAT, request, waitMillisMax);
+            }
+
+            @Override
+            public CompletableFuture<LeaveResponse> leave(LeaveRequest request, long waitMillisMax) {
+                return calls.call(GroupRpcs.LEAVE, request, waitMillisMax);
+            }
+
+            @Override
+            public CompletableFuture<CommitOffsetsResponse> commit(CommitOffsetsRequest request, long waitMillisMax) {
+                return commits.commit(request, waitMillisMax);
+            }
+
+            @Override
+            public void reached(TopicPartition partition, long end) {
+                commits.reached(partition, end);
+            }
+
+            @Override
+            public CompletableFuture<FetchOffsetsResponse> offsets(FetchOffsetsRequest request, long waitMillisMax) {
+                return calls.call(GroupRpcs.FETCH_OFFSETS, request, waitMillisMax);
+            }
+        };
+    }
+
+    /// Tells how far behind the groups are that this broker coordinates.
+    public GroupMeters meters(MeterRegistry registry, LagDetail detail, Duration interval) {
+        return new GroupMeters(
+                new GroupMeters.Sources(calls, listing, lags), registry, detail, interval, timers, executor);
+    }
+
+    /// For other brokers.
+    public GroupCoordinatorApi coordinatorApi() {
+        return new GroupCoordinatorApi(calls, listing);
+    }
+
+    @Override
+    public void close() {
+        coordinators.close();
+        timers.shutdownNow();
+    }
+}

@@ -1,0 +1,235 @@
+package io.weirlog.server.grpc.produce;
+
+import io.grpc.Status;
+import io.weirlog.common.Durability;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.partition.BatchOutcome;
+import io.weirlog.server.partition.BatchRefusal;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.v1.AppendFailure;
+import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.Appended;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Leader;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Puts what became of an append into the contract's words.
+public final class AppendAnswers {
+    private final TopicLookup topics;
+    private volatile Leaders leaders;
+
+    /// The leaders that answers have named: the same message for each until the metadata change.
+    private record Leaders(MetadataImage image, Map<TopicPartition, Optional<Leader>> named) {}
+
+    public AppendAnswers(TopicLookup topics) {
+        this.topics = topics;
+        this.leaders = new Leaders(topics.image(), new ConcurrentHashMap<>());
+    }
+
+    /// @return not built yet, for whoever sends it has to add to it
+    io.weirlog.v1.AppendResult.Builder answer(String topic, TopicPartition id, LeaderAnswer answer) {
+        return switch (answer) {
+            case LeaderAnswer.Relayed(var result, var _) -> result.toBuilder().clearCorrelationId();
+            case LeaderAnswer.Own(var outcome) ->
+                switch (outcome) {
+                    case BatchOutcome.Decided(var result) -> decided(topic, id, result);
+                    case BatchOutcome.Refused(var refusal) ->
+                        notAppended(id.partition(), problem(topic, id, refusal)).toBuilder();
+                };
+        };
+    }
+
+    /// Returns the error that a client gets for this result, if it is one.
+    public Optional<Problem> failure(String topic, TopicPartition id, BatchOutcome outcome) {
+        var answer = answer(topic, id, new LeaderAnswer.Own(outcome));
+        return answer.hasFailure() ? Optional.of(answer.getFailure().getProblem()) : Optional.empty();
+    }
+
+    private io.weirlog.v1.AppendResult.Builder decided(String topic, TopicPartition id, AppendResult result) {
+        var answer = io.weirlog.v1.AppendResult.newBuilder().setPartition(id.partition());
+        leader(id).ifPresent(answer::setLeader);
+        return switch (result) {
+            case AppendResult.Appended appended -> answer.setAppended(appended(appended));
+            case AppendResult.Repeated repeated ->
+                repeated.reused()
+                        .map(reused -> answer.setFailure(
+                                notAppended(ServerProblems.reusedSequence(reused.nextSequence(), reused.sequence()))))
+                        .orElseGet(() -> answer.setAppended(repeated(repeated)));
+            case AppendResult.NotAppended(var refusal) -> answer.setFailure(notAppended(refused(topic, id, refusal)));
+            case AppendResult.Unknown unknown -> answer.setFailure(unknown(unknown));
+        };
+    }
+
+    private Optional<Leader> leader(TopicPartition id) {
+        var known = leaders;
+        var image = topics.image();
+        if (!known.image.equals(image)) {
+            known = new Leaders(image, new ConcurrentHashMap<>());
+            leaders = known;
+        }
+        return Objects.requireNonNull(known.named.computeIfAbsent(id, topics::leader));
+    }
+
+    /// What kept the batch from its partition.
+    Problem problem(String topic, TopicPartition id, BatchRefusal refusal) {
+        return switch (refusal) {
+            case BatchRefusal.InvalidBatch(var verdict) -> ServerProblems.invalidBatch(verdict);
+            case BatchRefusal.Transactional() -> ServerProblems.transactionalBatch();
+            case BatchRefusal.InternalTopic() -> ServerProblems.internalTopic(topic);
+            case BatchRefusal.UnknownPartition() -> topics.notLeader(topic, id);
+            case BatchRefusal.NoMemory full -> noMemory(full);
+            case BatchRefusal.DiskFull(var reserveBytes) ->
+                ServerProblems.diskFull(topic, id.partition(), reserveBytes);
+            case BatchRefusal.Failed() -> ServerProblems.internal("the append failed: see the broker's log");
+        };
+    }
+
+    static Problem noMemory(BatchRefusal.NoMemory refusal) {
+        return ServerProblems.overloaded(
+                switch (refusal) {
+                    case BatchRefusal.NodeMemoryFull() -> "memory for requests (request.memory.bytes)";
+                    case BatchRefusal.AddressMemoryFull() ->
+                        "memory for requests from one address (request.memory.percent.per.address)";
+                });
+    }
+
+    private static Appended appended(AppendResult.Appended result) {
+        var appended = Appended.newBuilder()
+                .setRecordCount(result.recordCount())
+                .setLeaderEpoch(result.epoch().value())
+                .setAppendTime(RecordCodec.timestamp(result.appendTimeMillis()))
+                .setAcknowledgedBy(result.acknowledgedBy())
+                .setDurability(durability(result.durability()));
+        if (result.acknowledgedBy() > 0) {
+            appended.setBaseOffset(result.baseOffset().value());
+        }
+        return appended.build();
+    }
+
+    private static Appended repeated(AppendResult.Repeated result) {
+        var appended = Appended.newBuilder()
+                .setRepeated(true)
+                .setRecordCount(result.recordCount())
+                .setAcknowledgedBy(result.acknowledgedBy())
+                .setDurability(durability(result.durability()));
+        result.first().ifPresent(first -> {
+            appended.setLeaderEpoch(first.epoch().value())
+                    .setAppendTime(RecordCodec.timestamp(first.appendTimeMillis()));
+            if (result.acknowledgedBy() > 0) {
+                appended.setBaseOffset(first.baseOffset().value());
+            }
+        });
+        return appended.build();
+    }
+
+    private static io.weirlog.v1.Durability durability(Durability durability) {
+        return switch (durability) {
+            case FSYNC -> io.weirlog.v1.Durability.DURABILITY_FSYNC;
+            case PAGE_CACHE -> io.weirlog.v1.Durability.DURABILITY_PAGE_CACHE;
+        };
+    }
+
+    static AppendFailure notAppended(Problem problem) {
+        return AppendFailure.newBuilder()
+                .setProblem(problem)
+                .setOutcome(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED)
+                .build();
+    }
+
+    /// The answer that nothing was appended to the partition.
+    static io.weirlog.v1.AppendResult notAppended(int partition, Problem problem) {
+        return io.weirlog.v1.AppendResult.newBuilder()
+                .setPartition(partition)
+                .setFailure(notAppended(problem))
+                .build();
+    }
+
+    /// The answer that nothing was appended.
+    ///
+    /// @param partition empty if the client left the choice to the broker
+    static io.weirlog.v1.AppendResult notAppended(OptionalInt partition, Problem problem) {
+        return partition.isPresent()
+                ? notAppended(partition.getAsInt(), problem)
+                : io.weirlog.v1.AppendResult.newBuilder()
+                        .setFailure(notAppended(problem))
+                        .build();
+    }
+
+    /// The answer that nobody knows whether anything was appended to the partition.
+    static io.weirlog.v1.AppendResult unknown(int partition, Problem problem) {
+        return io.weirlog.v1.AppendResult.newBuilder()
+                .setPartition(partition)
+                .setFailure(
+                        AppendFailure.newBuilder().setProblem(problem).setOutcome(AppendOutcome.APPEND_OUTCOME_UNKNOWN))
+                .build();
+    }
+
+    private static AppendFailure unknown(AppendResult.Unknown unknown) {
+        var problem = switch (unknown.cause()) {
+            case TIMED_OUT ->
+                Problems.problem(Status.Code.DEADLINE_EXCEEDED, ErrorReason.ERROR_REASON_TIMED_OUT, unknown.message());
+            case STORAGE_FAILED -> ServerProblems.storageFailed(unknown.message());
+            case LEADERSHIP_LOST ->
+                Problems.problem(
+                        Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_LEADER, unknown.message());
+            case SHUTTING_DOWN -> ServerProblems.shuttingDown();
+        };
+        return AppendFailure.newBuilder()
+                .setProblem(problem)
+                .setOutcome(AppendOutcome.APPEND_OUTCOME_UNKNOWN)
+                .build();
+    }
+
+    private Problem refused(String topic, TopicPartition id, AppendRefusal refusal) {
+        return switch (refusal) {
+            case AppendRefusal.NotLeader _ -> topics.notLeader(topic, id);
+            case AppendRefusal.NotEnoughReplicas(var inSync, var inSyncMin) ->
+                ServerProblems.retryable(Problems.problem(
+                        Status.Code.UNAVAILABLE,
+                        ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
+                        "partition " + id.partition() + " of topic '" + topic + "' has " + inSync
+                                + " replicas in sync, min.insync.replicas is " + inSyncMin
+                                + ": try again, or look for the brokers that are missing",
+                        Map.of(
+                                "topic", topic,
+                                "partition", Integer.toString(id.partition()),
+                                "in_sync_replicas", Integer.toString(inSync),
+                                "min_insync_replicas", Integer.toString(inSyncMin))));
+            case AppendRefusal.UnexpectedOffset(var expected, var logEnd) ->
+                Problems.problem(
+                        Status.Code.ABORTED,
+                        ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET,
+                        "the log ends at offset " + logEnd + ", not at the expected " + expected
+                                + ": somebody else has appended",
+                        Map.of("expected", expected.toString(), "log_end_offset", logEnd.toString()));
+            case AppendRefusal.Importing() -> ServerProblems.importing(topic);
+            case AppendRefusal.NotImporting() -> ServerProblems.notImporting(topic);
+            case AppendRefusal.OutOfOrderSequence(var expected, var found) ->
+                ServerProblems.outOfOrderSequence(expected, found);
+            case AppendRefusal.UnknownProducer(var found) -> ServerProblems.unknownProducer(found);
+            case AppendRefusal.ProducerFenced(var current, var found) -> ServerProblems.producerFenced(current, found);
+            case AppendRefusal.OutsideTransaction(var start) -> ServerProblems.outsideTransaction(start);
+            case AppendRefusal.TransactionNotOpen() -> ServerProblems.transactionNotOpen();
+            case AppendRefusal.TransactionUnconfirmed(var why) -> ServerProblems.transactionUnconfirmed(why);
+            case AppendRefusal.Overloaded(var limit) -> ServerProblems.overloaded(limit);
+            case AppendRefusal.TimedOut() ->
+                Problems.problem(
+                        Status.Code.DEADLINE_EXCEEDED,
+                        ErrorReason.ERROR_REASON_TIMED_OUT,
+                        "the deadline passed before the append had its turn: it was not appended");
+            case AppendRefusal.StorageFailed(var message) -> ServerProblems.storageFailed(message);
+            case AppendRefusal.ShuttingDown() -> ServerProblems.shuttingDown();
+        };
+    }
+}

@@ -1,0 +1,222 @@
+package io.weirlog.server.grpc.produce;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.partition.BatchOutcome;
+import io.weirlog.server.partition.CheckedBatch;
+import io.weirlog.server.relay.Routes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The appends of one stream to one partition, in order, to whoever leads it.
+///
+/// ```
+/// held -> sent to the leader -> answered
+///   ^            |  the broker does not lead, and surely has not appended
+///   +- refused <-+
+/// ```
+/// No append overtakes another. Those sent must all be answered before any is sent to another broker. What was refused
+/// is sent again before all that is held, unless an append sent after it may be in the log: then it is too late for it,
+/// and its writer is told that it was not appended.
+///
+/// Answers come from partitions' owners, from the network and from a timer; all meet in this object's monitor, within
+/// which they are told, so that they keep their order.
+final class AppendLane {
+    /// For one that was never sent.
+    private static final LeaderAnswer TOO_LATE =
+            new LeaderAnswer.Own(new BatchOutcome.Decided(new AppendResult.NotAppended(new AppendRefusal.TimedOut())));
+
+    private final Ways ways;
+    private final ArrayDeque<Traveller> held = new ArrayDeque<>();
+    private final List<Traveller> refused = new ArrayList<>();
+    /// Where those sent are; empty: this broker.
+    private Optional<BrokerId> at = Optional.empty();
+    private int sent;
+    private long lastNumber;
+    /// The latest that may be in the log: none before it is sent again.
+    private long lastTaken;
+    private boolean backingOff;
+    private boolean pumping;
+    private boolean closed;
+
+    /// What carries the appends.
+    interface Ways {
+        long nanoTime();
+
+        /// Runs a task later.
+        ///
+        /// @throws RejectedExecutionException if the node is stopping
+        void schedule(Runnable task, long delayNanos);
+
+        /// The other broker that leads the partition; empty if this one is to be asked.
+        Optional<BrokerId> leaderElsewhere(TopicPartition id);
+
+        /// Sends it once. The batch stays the sender's. The answer may come before this returns.
+        ///
+        /// @param to empty: into this broker's own partition
+        void send(CheckedBatch batch, Optional<BrokerId> to, Consumer<LeaderAnswer> answers);
+    }
+
+    /// An append, and the last answer to it.
+    private static final class Traveller {
+        final CheckedBatch batch;
+        final boolean leaderOnly;
+        final Consumer<LeaderAnswer> answers;
+        /// Its place among the lane's appends.
+        final long number;
+        /// On the clock of the append's deadline: not sent again after that.
+        final long giveUpNanos;
+
+        LeaderAnswer refusal = TOO_LATE;
+
+        Traveller(
+                CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers, long number, long giveUpNanos) {
+            this.batch = batch;
+            this.leaderOnly = leaderOnly;
+            this.answers = answers;
+            this.number = number;
+            this.giveUpNanos = giveUpNanos;
+        }
+
+        long deadlineNanos() {
+            return batch.append().deadlineNanos();
+        }
+
+        /// Gives the batch back and tells the answer.
+        void finish(LeaderAnswer answer) {
+            batch.append().batch().close();
+            answers.accept(answer);
+        }
+    }
+
+    AppendLane(Ways ways) {
+        this.ways = ways;
+    }
+
+    synchronized boolean isIdle() {
+        return sent == 0 && held.isEmpty() && refused.isEmpty();
+    }
+
+    /// As [AppendRoute#append].
+    synchronized void append(CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers) {
+        var deadlineNanos = batch.append().deadlineNanos();
+        var patienceEnd = ways.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Routes.PATIENCE_MILLIS);
+        held.add(new Traveller(batch, leaderOnly, answers, ++lastNumber, earlier(patienceEnd, deadlineNanos)));
+        pump();
+        if (!held.isEmpty()) {
+            later(deadlineNanos - ways.nanoTime(), this::expire);
+        }
+    }
+
+    private static long earlier(long oneNanos, long otherNanos) {
+        return oneNanos - otherNanos < 0 ? oneNanos : otherNanos;
+    }
+
+    /// Sends what may be sent. A result may come before the sending returns.
+    private void pump() {
+        if (pumping) {
+            return;
+        }
+        pumping = true;
+        while (!held.isEmpty() && refused.isEmpty() && !backingOff && !closed) {
+            var next = held.getFirst();
+            var to = next.leaderOnly
+                    ? Optional.<BrokerId>empty()
+                    : ways.leaderElsewhere(next.batch.append().id());
+            if (sent > 0 && !to.equals(at)) {
+                break;
+            }
+            at = to;
+            sent++;
+            held.removeFirst();
+            ways.send(next.batch, to, answer -> onAnswer(next, answer));
+        }
+        pumping = false;
+    }
+
+    private synchronized void onAnswer(Traveller traveller, LeaderAnswer answer) {
+        sent--;
+        if (answer.fate() == LeaderAnswer.Fate.NOT_HERE && mayTryAgain(traveller)) {
+            traveller.refusal = answer;
+            refused.add(traveller);
+        } else {
+            if (answer.fate() == LeaderAnswer.Fate.PERHAPS_IN_LOG) {
+                lastTaken = Math.max(lastTaken, traveller.number);
+                giveUpThoseBeforeLastTaken();
+            }
+            traveller.finish(answer);
+        }
+        if (sent == 0 && !refused.isEmpty()) {
+            refused.sort(Comparator.comparingLong(each -> each.number));
+            refused.reversed().forEach(held::addFirst);
+            refused.clear();
+            backingOff = true;
+            later(TimeUnit.MILLISECONDS.toNanos(Routes.BACKOFF_MILLIS), this::tryAgain);
+        }
+        pump();
+    }
+
+    private void giveUpThoseBeforeLastTaken() {
+        refused.removeIf(each -> {
+            var late = each.number < lastTaken;
+            if (late) {
+                giveUp(each);
+            }
+            return late;
+        });
+    }
+
+    private boolean mayTryAgain(Traveller traveller) {
+        return !traveller.leaderOnly
+                && !closed
+                && traveller.number > lastTaken
+                && ways.nanoTime() - traveller.giveUpNanos < 0;
+    }
+
+    private synchronized void tryAgain() {
+        backingOff = false;
+        expire();
+        pump();
+    }
+
+    /// Answers what was held for too long. What was sent is answered in time by whom it was sent to.
+    private synchronized void expire() {
+        var now = ways.nanoTime();
+        held.removeIf(traveller -> {
+            var over = now - traveller.deadlineNanos() >= 0;
+            if (over) {
+                giveUp(traveller);
+            }
+            return over;
+        });
+    }
+
+    private static void giveUp(Traveller traveller) {
+        traveller.finish(traveller.refusal);
+    }
+
+    private void later(long delayNanos, Runnable task) {
+        try {
+            ways.schedule(task, Math.max(0, delayNanos));
+        } catch (RejectedExecutionException e) {
+            // The node is stopping: nothing is sent again.
+            close();
+        }
+    }
+
+    synchronized void close() {
+        closed = true;
+        held.forEach(AppendLane::giveUp);
+        held.clear();
+        refused.forEach(AppendLane::giveUp);
+        refused.clear();
+    }
+}

@@ -1,0 +1,24 @@
+package io.weirlog.server.grpc.produce;
+
+import io.weirlog.server.partition.CheckedBatch;
+import io.weirlog.server.partition.LocalAppends;
+import java.util.function.Consumer;
+
+/// Takes appends to the leaders of their partitions.
+interface AppendRoute extends AutoCloseable {
+    /// Returns the route into this broker's own partitions, which forwards nothing.
+    static AppendRoute of(LocalAppends local) {
+        return (batch, _, answers) ->
+                local.append(batch, batch.append().batch(), outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
+    }
+
+    /// Takes the batch over.
+    ///
+    /// @param leaderOnly whether this broker is to refuse it if it does not lead the partition
+    /// @param answers told exactly once, on any thread, whatever happens: it must not block
+    void append(CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers);
+
+    /// Nobody waits for answers any more: what has not been sent to a leader will not be.
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,219 @@
+package io.weirlog.server.grpc.produce;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.partition.BatchAppends;
+import io.weirlog.server.partition.CheckedBatch;
+import io.weirlog.server.partition.MemoryShare;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.partition.TopicSettings;
+import io.weirlog.server.relay.Routes;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.RecordList;
+import io.weirlog.wire.ReceivedPayload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Turns what a gRPC client wants appended into batches, and what becomes of them into the contract's results.
+final class Appender {
+    private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
+
+    private final TopicLookup topics;
+    private final TopicSettings settings;
+    private final BatchAppends appends;
+    private final RequestMemory memory;
+    private final Supplier<Optional<ClientIdentity>> peer;
+    private final AppendAnswers answers;
+    private final PartitionChooser chooser = new PartitionChooser();
+
+    /// @param peer for whom the call that is being served takes memory; empty: for nobody
+    Appender(
+            TopicLookup topics, TopicSettings settings, BatchAppends appends, Supplier<Optional<ClientIdentity>> peer) {
+        this.topics = topics;
+        this.settings = settings;
+        this.appends = appends;
+        this.memory = appends.memory();
+        this.peer = peer;
+        this.answers = new AppendAnswers(topics);
+    }
+
+    /// What an order came to before anything went to a partition.
+    private sealed interface Prepared {
+        record Batches(List<Share> shares) implements Prepared {}
+
+        record Refused(Problem problem) implements Prepared {}
+    }
+
+    /// The part of an order that goes to one partition.
+    ///
+    /// @param recordIndexes which records of the request it has; empty for all
+    private record Share(CheckedBatch batch, List<Integer> recordIndexes) {}
+
+    /// Appends and tells each partition's result to `results`, possibly on other threads or before this returns.
+    ///
+    /// @param route how the batches come to their partitions
+    /// @return the number of results
+    int submit(ClientAppend order, AppendRoute route, Consumer<AppendResult.Builder> results) {
+        return switch (prepare(order)) {
+            case Prepared.Refused(var problem) -> {
+                refuse(order, problem, results);
+                yield 1;
+            }
+            case Prepared.Batches(var shares) -> {
+                var leaderOnly = Routes.leaderOnly(order.routing());
+                for (var share : shares) {
+                    route.append(share.batch, leaderOnly, answer -> {
+                        share.batch.memory().release();
+                        results.accept(result(share, answer));
+                    });
+                }
+                yield shares.size();
+            }
+        };
+    }
+
+    private AppendResult.Builder result(Share share, LeaderAnswer answer) {
+        var result = answers.answer(share.batch.topic(), share.batch.append().id(), answer);
+        return share.recordIndexes.isEmpty() ? result : result.addAllRecordIndexes(share.recordIndexes);
+    }
+
+    /// Completes once the order's topic is known here, or surely is not: then it can be submitted. Who waits takes
+    /// memory for the order.
+    ///
+    /// @return empty if there is none: the order is closed, and `results` has been told the one result
+    Optional<CompletableFuture<Void>> onceKnown(ClientAppend order, Consumer<AppendResult.Builder> results) {
+        var known = topics.onceKnown(List.of(new TopicLookup.Named(order.topic(), order.topicId(), order.partition())));
+        if (known.isDone()) {
+            return Optional.of(known);
+        }
+        var taker = peer.get();
+        var sizeBytes = order.sizeBytes();
+        var full = appends.takeMemory(taker, sizeBytes);
+        if (full.isPresent()) {
+            // Nobody can tell yet whether the topic is there.
+            refuse(order, AppendAnswers.noMemory(full.get()), results);
+            return Optional.empty();
+        }
+        return Optional.of(known.thenRun(() -> memory.release(taker, sizeBytes)));
+    }
+
+    private static void refuse(ClientAppend order, Problem problem, Consumer<AppendResult.Builder> results) {
+        order.close();
+        results.accept(AppendAnswers.notAppended(order.partition(), problem).toBuilder());
+    }
+
+    private Prepared prepare(ClientAppend order) {
+        var mistake = order.mistake(topics.image().featureLevel()).or(() -> foreignProducer(order));
+        if (mistake.isPresent()) {
+            return new Prepared.Refused(mistake.get());
+        }
+        return switch (topics.find(order.topic(), order.topicId(), order.partition())) {
+            case TopicLookup.Found.Nothing(var problem) -> new Prepared.Refused(problem);
+            case TopicLookup.Found.Topic(var topic) ->
+                order.batch()
+                        .map(batch -> admit(order, topic, batch))
+                        .orElseGet(() ->
+                                encodeInMemory(order, topic, order.records().orElseThrow()));
+        };
+    }
+
+    private Optional<Problem> foreignProducer(ClientAppend order) {
+        if (order.batch().isPresent()) {
+            return appends.foreignProducer(peer.get(), order.batch().get(), order.isTransactional());
+        }
+        return order.producer()
+                .flatMap(given -> given.getClientId().isEmpty()
+                        ? appends.foreignProducer(peer.get(), given.getProducerId(), order.isTransactional())
+                        : appends.foreignName(peer.get(), given.getClientId()));
+    }
+
+    private Prepared admit(ClientAppend order, TopicImage topic, ReceivedPayload batch) {
+        var id = new TopicPartition(topic.id(), order.partition().orElseThrow());
+        return switch (appends.admit(order.append(id, batch, peer.get()))) {
+            case BatchAppends.Admission.Refused(var refusal) ->
+                new Prepared.Refused(answers.problem(topic.name(), id, refusal));
+            case BatchAppends.Admission.Admitted(var checked) ->
+                new Prepared.Batches(List.of(new Share(checked, List.of())));
+        };
+    }
+
+    /// Takes memory for the records. It is given back in one piece when the last partition has answered.
+    private Prepared encodeInMemory(ClientAppend order, TopicImage topic, RecordList records) {
+        var taker = peer.get();
+        var sizeBytes = order.sizeBytes();
+        var full = appends.takeMemory(taker, sizeBytes);
+        if (full.isPresent()) {
+            return new Prepared.Refused(AppendAnswers.noMemory(full.get()));
+        }
+        Prepared prepared;
+        try {
+            var indexes = indexes(order, topic, records);
+            prepared = encode(order, topic, indexes, new MemoryShare(memory, taker, sizeBytes, indexes.size()));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("an append to topic '{}' could not be prepared", order.topic(), e);
+            prepared = new Prepared.Refused(ServerProblems.internal("the append failed: see the broker's log"));
+        }
+        if (prepared instanceof Prepared.Refused) {
+            memory.release(taker, sizeBytes);
+        }
+        return prepared;
+    }
+
+    /// Which records go to which partition; an empty list stands for all of them.
+    private SortedMap<Integer, List<Integer>> indexes(ClientAppend order, TopicImage topic, RecordList records) {
+        if (order.partition().isPresent()) {
+            return new TreeMap<>(Map.of(order.partition().getAsInt(), List.of()));
+        }
+        var indexes = chooser.choose(records, topic.partitions().size());
+        return indexes.size() == 1 ? new TreeMap<>(Map.of(indexes.firstKey(), List.of())) : indexes;
+    }
+
+    private Prepared encode(
+            ClientAppend order, TopicImage topic, SortedMap<Integer, List<Integer>> indexes, MemoryShare share) {
+        var records = order.records().orElseThrow();
+        var config = settings.of(topic);
+        var compression = RecordCodec.compression(order.compression())
+                .or(config::compression)
+                .orElse(Compression.NONE);
+        var encoder = new RecordEncoder(config.logConfig(), ReplicationClock.SYSTEM.wallMillis());
+        List<Share> shares = new ArrayList<>();
+        for (var each : indexes.entrySet()) {
+            var chosen = each.getValue().isEmpty()
+                    ? records.getRecordsList()
+                    : each.getValue().stream().map(records::getRecords).toList();
+            var batch = new RecordBatchBuilder(compression, 1024);
+            order.producer().map(Sequence::of).ifPresent(sequence -> sequence.stamp(batch));
+            if (order.isTransactional()) {
+                batch.transactional();
+            }
+            switch (encoder.encode(chosen, batch)) {
+                case RecordEncoder.Encoded.Refused(var problem) -> {
+                    return new Prepared.Refused(problem);
+                }
+                case RecordEncoder.Encoded.Batch(var bytes) -> {
+                    var append = order.append(new TopicPartition(topic.id(), each.getKey()), bytes, peer.get());
+                    shares.add(
+                            new Share(new CheckedBatch(append, topic.name(), chosen.size(), share), each.getValue()));
+                }
+            }
+        }
+        return new Prepared.Batches(shares);
+    }
+}

@@ -1,0 +1,100 @@
+package io.weirlog.server.grpc.produce;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.server.partition.CheckedBatch;
+import io.weirlog.server.partition.TopicLookup;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+
+/// The appends that are under way over one [ProduceLink], in the order in which they came. In the link's monitor.
+final class InFlightAppends {
+    /// The leader keeps the deadline itself: so much later it is taken to be silent.
+    private static final long DEADLINE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /// A broker that was replaced as a leader and says nothing for so long is not waited for.
+    private static final long REPLACED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private final TopicLookup topics;
+    private final BrokerId leader;
+    private final Map<Long, Passenger> byCorrelationId = new LinkedHashMap<>();
+    private long lastCorrelationId;
+
+    static final class Passenger {
+        final CheckedBatch batch;
+        final Consumer<LeaderAnswer> answers;
+        private boolean replaced;
+        private long replacedNanos;
+
+        Passenger(CheckedBatch batch, Consumer<LeaderAnswer> answers) {
+            this.batch = batch;
+            this.answers = answers;
+        }
+    }
+
+    InFlightAppends(TopicLookup topics, BrokerId leader) {
+        this.topics = topics;
+        this.leader = leader;
+    }
+
+    boolean isEmpty() {
+        return byCorrelationId.isEmpty();
+    }
+
+    /// @return its correlation id
+    long add(Passenger passenger) {
+        byCorrelationId.put(++lastCorrelationId, passenger);
+        return lastCorrelationId;
+    }
+
+    void forEach(ObjLongConsumer<Passenger> action) {
+        byCorrelationId.forEach((correlationId, passenger) -> action.accept(passenger, correlationId));
+    }
+
+    /// The one that was answered; empty if it was given up before.
+    Optional<Passenger> take(long correlationId) {
+        return Optional.ofNullable(byCorrelationId.remove(correlationId));
+    }
+
+    List<Passenger> takeAll() {
+        var all = List.copyOf(byCorrelationId.values());
+        byCorrelationId.clear();
+        return all;
+    }
+
+    /// Those about which the leader has been silent for too long.
+    ///
+    /// @param heardNanos when it last said anything
+    List<Passenger> takeOverdue(long nowNanos, long heardNanos) {
+        List<Passenger> overdue = new ArrayList<>();
+        byCorrelationId.values().removeIf(passenger -> {
+            var over = isOverdue(passenger, nowNanos, heardNanos);
+            if (over) {
+                overdue.add(passenger);
+            }
+            return over;
+        });
+        return overdue;
+    }
+
+    private boolean isOverdue(Passenger passenger, long nowNanos, long heardNanos) {
+        var append = passenger.batch.append();
+        if (nowNanos - append.deadlineNanos() > DEADLINE_GRACE_NANOS) {
+            return true;
+        }
+        var replaced = topics.leader(append.id())
+                .filter(current -> current.getBrokerId() != leader.value())
+                .isPresent();
+        if (replaced && !passenger.replaced) {
+            passenger.replacedNanos = nowNanos;
+        }
+        passenger.replaced = replaced;
+        return replaced
+                && nowNanos - passenger.replacedNanos > REPLACED_NANOS_MAX
+                && nowNanos - heardNanos > REPLACED_NANOS_MAX;
+    }
+}

@@ -1,0 +1,274 @@
+package io.weirlog.server.grpc.produce;
+
+import com.google.protobuf.Duration;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerId;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.server.grpc.produce.InFlightAppends.Passenger;
+import io.weirlog.server.partition.CheckedBatch;
+import io.weirlog.server.relay.Relay;
+import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ProduceAppend;
+import io.weirlog.v1.ProduceInitial;
+import io.weirlog.v1.ProduceRequest;
+import io.weirlog.v1.ProduceResponse;
+import io.weirlog.v1.Routing;
+import io.weirlog.wire.Framed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One Produce stream to another broker, which leads the partitions of the appends that are sent over it.
+///
+/// ```
+/// state     leaves it when
+/// opening   the leader answers -> open; the call fails: nothing was appended of what waits -> ended
+/// open      the leader drains -> closing; the call fails: nobody knows what became of the appends -> ended
+/// closing   the last append is answered, or the call fails -> ended
+/// ```
+/// It is called off when nobody needs it any more, or when it does not open; then it ends as by any other failure.
+///
+/// Appends wait until the leader has answered `initial`: a leader that cannot be reached has surely appended nothing.
+/// Answers are told outside of the monitor, in the order in which they come.
+final class ProduceLink implements StreamObserver<ProduceResponse> {
+    private static final long OPEN_MILLIS_MAX = 2_000;
+    private static final long LOOK_MILLIS = 100;
+
+    private final AppendPaths.Means means;
+    private final BrokerId leader;
+    private final RelayedRpc rpc;
+    private final String clientId;
+    private final RelayedAnswers answers;
+    private final InFlightAppends passengers;
+    private State state = State.UNUSED;
+    private @Nullable ClientCallStreamObserver<Framed<ProduceRequest>> requests;
+    private boolean everOpen;
+    private long openedNanos;
+    private long heardNanos;
+    private boolean looking;
+
+    private enum State {
+        UNUSED,
+        OPENING,
+        OPEN,
+        CLOSING,
+        CALLED_OFF,
+        ENDED
+    }
+
+    private record Told(Passenger passenger, LeaderAnswer answer) {}
+
+    ProduceLink(AppendPaths.Means means, BrokerId leader, RelayedRpc rpc, String clientId) {
+        this.means = means;
+        this.leader = leader;
+        this.rpc = rpc;
+        this.clientId = clientId;
+        this.answers = new RelayedAnswers(means.topics(), leader);
+        this.passengers = new InFlightAppends(means.topics(), leader);
+    }
+
+    /// Begins with the first use.
+    ///
+    /// @return false if the stream is over: another one is needed
+    synchronized boolean open(Context context) {
+        if (state != State.UNUSED) {
+            return state == State.OPENING || state == State.OPEN;
+        }
+        var call = means.relay().newCall(context, leader, means.produce());
+        if (call.isEmpty()) {
+            state = State.ENDED;
+            return true;
+        }
+        state = State.OPENING;
+        openedNanos = means.clock().nanoTime();
+        heardNanos = openedNanos;
+        var opened =
+                (ClientCallStreamObserver<Framed<ProduceRequest>>) ClientCalls.asyncBidiStreamingCall(call.get(), this);
+        requests = opened;
+        opened.onNext(Framed.of(ProduceRequest.newBuilder()
+                .setInitial(ProduceInitial.newBuilder().setClientId(clientId).setRouting(Routing.ROUTING_LEADER_ONLY))
+                .build()));
+        return true;
+    }
+
+    /// Sends the batch once; its answer comes, whatever happens. The batch stays the sender's.
+    void append(CheckedBatch batch, Consumer<LeaderAnswer> told) {
+        var id = batch.append().id();
+        if (!means.relay().tryEnter(rpc)) {
+            told.accept(answers.notAppended(id, Relay.full()));
+            return;
+        }
+        synchronized (this) {
+            if (state == State.OPENING || state == State.OPEN) {
+                var passenger = new Passenger(batch, told);
+                var correlationId = passengers.add(passenger);
+                if (state == State.OPEN) {
+                    send(passenger, correlationId);
+                }
+                lookLater();
+                return;
+            }
+        }
+        means.relay().leave(rpc);
+        told.accept(answers.silent(id, "its stream has ended"));
+    }
+
+    private void send(Passenger passenger, long correlationId) {
+        var append = passenger.batch.append();
+        var leftNanos =
+                Math.max(1_000_000, append.deadlineNanos() - means.clock().nanoTime());
+        var request = ProduceAppend.newBuilder()
+                .setCorrelationId(correlationId)
+                .setTopic(passenger.batch.topic())
+                .setTopicId(
+                        UnsafeByteOperations.unsafeWrap(append.id().topicId().toBytes()))
+                .setPartition(append.id().partition())
+                .setAcks(acks(append.acks()))
+                .setImported(append.imported())
+                .setTimeout(Duration.newBuilder()
+                        .setSeconds(leftNanos / 1_000_000_000)
+                        .setNanos((int) (leftNanos % 1_000_000_000)));
+        append.expectedBaseOffset().ifPresent(expected -> request.setExpectedBaseOffset(expected.value()));
+        append.transactionalId().ifPresent(request::setTransactionalId);
+        var bytes = append.batch().share();
+        means.relay().passedOn(rpc, bytes.length());
+        if (requests != null) {
+            requests.onNext(
+                    Framed.of(ProduceRequest.newBuilder().setAppend(request).build(), bytes));
+        }
+    }
+
+    private static io.weirlog.v1.Acks acks(Acks acks) {
+        return switch (acks) {
+            case NONE -> io.weirlog.v1.Acks.ACKS_NONE;
+            case LEADER -> io.weirlog.v1.Acks.ACKS_LEADER;
+            case ALL -> io.weirlog.v1.Acks.ACKS_ALL;
+        };
+    }
+
+    @Override
+    public void onNext(ProduceResponse response) {
+        List<Told> told = new ArrayList<>();
+        synchronized (this) {
+            heardNanos = means.clock().nanoTime();
+            switch (response.getResponseCase()) {
+                case INITIAL -> {
+                    if (state == State.OPENING) {
+                        state = State.OPEN;
+                        everOpen = true;
+                        passengers.forEach(this::send);
+                    }
+                }
+                case RESULT -> arrived(response.getResult(), told);
+                case DRAINING -> state = state == State.OPEN ? State.CLOSING : state;
+                case HEARTBEAT, THROTTLED, RESPONSE_NOT_SET -> {}
+            }
+            leaveWhenEmpty();
+        }
+        tell(told);
+    }
+
+    private void arrived(AppendResult result, List<Told> told) {
+        var answer = RelayedAnswers.of(result);
+        passengers.take(result.getCorrelationId()).ifPresent(passenger -> told.add(new Told(passenger, answer)));
+    }
+
+    private void leaveWhenEmpty() {
+        if (state == State.CLOSING && passengers.isEmpty() && requests != null) {
+            state = State.ENDED;
+            requests.onCompleted();
+        }
+    }
+
+    private void tell(List<Told> told) {
+        for (var each : told) {
+            means.relay().leave(rpc);
+            each.passenger.answers.accept(each.answer);
+        }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        means.relay().failed(leader);
+        var problem = Relay.problem(leader, failure);
+        List<Told> told = new ArrayList<>();
+        synchronized (this) {
+            // A broker that stops ends a stream only when it has answered all that it took from it.
+            var surelyNot = !everOpen || problem.getReason() == ErrorReason.ERROR_REASON_SHUTTING_DOWN;
+            state = State.ENDED;
+            for (var passenger : passengers.takeAll()) {
+                var id = passenger.batch.append().id();
+                told.add(new Told(
+                        passenger, surelyNot ? answers.notAppended(id, problem) : answers.unknown(id, problem)));
+            }
+        }
+        tell(told);
+    }
+
+    @Override
+    public void onCompleted() {
+        onError(Status.UNAVAILABLE.withDescription("it has ended the stream").asRuntimeException());
+    }
+
+    /// Called with the monitor held, whenever something is under way.
+    private void lookLater() {
+        if (looking || passengers.isEmpty()) {
+            return;
+        }
+        try {
+            var _ = means.relay().timers().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            looking = true;
+        } catch (RejectedExecutionException e) {
+            // The node is stopping, and the call ends with its connection.
+            looking = false;
+        }
+    }
+
+    /// Gives up what the leader is silent about for too long.
+    private void look() {
+        List<Told> told = new ArrayList<>();
+        boolean late;
+        synchronized (this) {
+            looking = false;
+            var now = means.clock().nanoTime();
+            late = state == State.OPENING
+                    && now - openedNanos > TimeUnit.MILLISECONDS.toNanos(OPEN_MILLIS_MAX)
+                    && requests != null;
+            for (var passenger : passengers.takeOverdue(now, heardNanos)) {
+                var id = passenger.batch.append().id();
+                told.add(new Told(
+                        passenger, everOpen ? answers.overdue(id) : answers.silent(id, "it does not answer in time")));
+            }
+            lookLater();
+            leaveWhenEmpty();
+        }
+        tell(told);
+        if (late) {
+            close();
+        }
+    }
+
+    /// Calls the stream off: what is under way is told that nobody knows of it.
+    void close() {
+        ClientCallStreamObserver<Framed<ProduceRequest>> call;
+        synchronized (this) {
+            call = requests;
+            if (call == null || state == State.CALLED_OFF || state == State.ENDED) {
+                return;
+            }
+            // Nothing is sent over a call that was cancelled.
+            state = State.CALLED_OFF;
+        }
+        call.cancel("the stream is not needed any more, or does not open", null);
+    }
+}

@@ -1,0 +1,315 @@
+package io.weirlog.server.grpc.produce;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.replication.execution.CallerRunsExecutor;
+import io.weirlog.server.NodeFacts;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.grpc.StreamQuota;
+import io.weirlog.server.grpc.auth.CallRights;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.Draining;
+import io.weirlog.v1.Heartbeat;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.ProduceAppend;
+import io.weirlog.v1.ProduceInitial;
+import io.weirlog.v1.ProduceInitialized;
+import io.weirlog.v1.ProduceRequest;
+import io.weirlog.v1.ProduceResponse;
+import io.weirlog.wire.Framed;
+import io.weirlog.wire.Problems;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/// One Produce stream: takes appends in, within its bounds, and sends each result as soon as it is known.
+///
+/// Requests come one after the other from the call's executor; results come from the partitions' owners. Both meet in
+/// this object's monitor, which is held only to count and to hand a message to the transport.
+final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, OpenStreams.OpenStream {
+    private static final int ALIAS_MAX = 1000;
+    /// Of a client with a quota: while it is held back, all that it has under way waits, and each append has a
+    /// deadline.
+    private static final int LIMITED_IN_FLIGHT_MAX = 16;
+
+    private final NodeFacts facts;
+    private final OpenStreams openStreams;
+    private final Appender appender;
+    private final AppendRoutes routes;
+    private final RequestMonitor watch;
+    private final ServerCallStreamObserver<ProduceResponse> responses;
+    private final CallRights rights = CallRights.current();
+    private final Map<Integer, String> aliases = new HashMap<>();
+    private @Nullable ProduceInitial initial;
+    private @Nullable AppendRoute route;
+    private final ExpectedResults expected = new ExpectedResults();
+    private final StreamQuota quota;
+    private boolean halfClosed;
+    private boolean draining;
+    private boolean ended;
+    private boolean sentSinceHeartbeat;
+
+    ProduceStream(
+            NodeFacts facts,
+            OpenStreams openStreams,
+            Appender appender,
+            AppendRoutes routes,
+            RequestMonitor watch,
+            ServerCallStreamObserver<ProduceResponse> responses) {
+        this.facts = facts;
+        this.openStreams = openStreams;
+        this.appender = appender;
+        this.routes = routes;
+        this.watch = watch;
+        this.responses = responses;
+        this.quota = new StreamQuota(
+                RequestOrigin.current(),
+                QuotaKey.BYTES_WRITTEN_PER_SECOND,
+                openStreams,
+                told -> send(ProduceResponse.newBuilder().setThrottled(told).build()),
+                this::requestOwed);
+        responses.disableAutoRequest();
+        responses.setOnReadyHandler(this::requestOwed);
+        responses.setOnCancelHandler(this::end);
+        openStreams.opened(this);
+        responses.request(1);
+    }
+
+    @Override
+    public void onNext(Framed<ProduceRequest> framed) {
+        switch (framed.message().getRequestCase()) {
+            case INITIAL -> onInitial(framed.message().getInitial());
+            case APPEND -> onAppend(framed);
+            case REQUEST_NOT_SET -> {
+                framed.close();
+                fail(ServerProblems.invalidRequest("a request is neither `initial` nor `append`"));
+            }
+        }
+    }
+
+    private void onInitial(ProduceInitial request) {
+        if (initial != null) {
+            fail(ServerProblems.initialExpected("`initial` came twice: it is the first message of a stream only"));
+            return;
+        }
+        if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(facts.clusterId())) {
+            fail(ServerProblems.clusterMismatch(request.getClusterId(), facts.clusterId()));
+            return;
+        }
+        if (!begin(request)) {
+            return;
+        }
+        send(ProduceResponse.newBuilder()
+                .setInitial(ProduceInitialized.newBuilder()
+                        .setClusterId(facts.clusterId())
+                        .setBrokerId(facts.nodeId().value())
+                        .setMaxInFlightAppends(facts.limits().produceMaxInFlightAppends() - keptBack())
+                        .setMaxInFlightBytes(facts.limits().requestMemoryBytesPerAddress())
+                        .setMaxRequestBytes(facts.limits().maxRequestBytes()))
+                .build());
+        quota.opened();
+        requestOwed();
+    }
+
+    private synchronized boolean begin(ProduceInitial request) {
+        if (!ended) {
+            initial = request;
+            RequestOrigin.current().named(request.getClientId());
+            expected.begin(facts.limits().produceMaxInFlightAppends());
+            route = routes.ofStream(request.getClientId());
+        }
+        return !ended;
+    }
+
+    private void onAppend(Framed<ProduceRequest> framed) {
+        var defaults = initial;
+        var way = route;
+        if (defaults == null || way == null) {
+            framed.close();
+            fail(ServerProblems.initialExpected("the first message of a Produce stream must be `initial`"));
+            return;
+        }
+        if (!take()) {
+            framed.close();
+            return;
+        }
+        var append = framed.message().getAppend();
+        // Whatever becomes of it: it came over the network.
+        quota.used(1, framed.payload().length() + (long) append.getRecords().getSerializedSize());
+        var correlationId = append.getCorrelationId();
+        var topic = topicOf(append);
+        if (topic == null) {
+            framed.close();
+            refuse(append, aliasProblem(append));
+            return;
+        }
+        var refusal = rights.writeRefusal(topic, append.getTransactionalId());
+        if (refusal.isPresent()) {
+            framed.close();
+            refuse(append, refusal.get());
+            return;
+        }
+        var begunNanos = System.nanoTime();
+        var order = ClientAppend.of(append, framed.payload(), topic, defaults);
+        expect(appender.submit(order, way, result -> onResult(correlationId, begunNanos, result)));
+        if (quota.isLimited()) {
+            requestOwed();
+        }
+    }
+
+    /// Expects results before the append goes anywhere. Once the stream has ended nothing is taken: who is told
+    /// that the broker stops knows that it has appended nothing of what it has not answered.
+    private synchronized boolean take() {
+        if (!ended) {
+            expected.submitting();
+        }
+        return !ended;
+    }
+
+    /// The name that the append gives, or gave its alias before.
+    private @Nullable String topicOf(ProduceAppend append) {
+        var alias = append.getTopicAlias();
+        if (alias == 0) {
+            return append.getTopic();
+        }
+        if (append.getTopic().isEmpty()) {
+            return aliases.get(alias);
+        }
+        if (alias < 0 || alias > ALIAS_MAX) {
+            return null;
+        }
+        aliases.put(alias, append.getTopic());
+        return append.getTopic();
+    }
+
+    private static Problem aliasProblem(ProduceAppend append) {
+        var alias = Integer.toUnsignedString(append.getTopicAlias());
+        return ServerProblems.invalidRequest(
+                append.getTopic().isEmpty()
+                        ? "topic alias " + alias + " has not been named on this stream: send `topic` with it once"
+                        : "topic alias " + alias + " is not between 1 and " + ALIAS_MAX);
+    }
+
+    private void refuse(ProduceAppend append, Problem problem) {
+        var partition = append.hasPartition() ? OptionalInt.of(append.getPartition()) : OptionalInt.empty();
+        expect(1);
+        onResult(
+                append.getCorrelationId(),
+                System.nanoTime(),
+                AppendAnswers.notAppended(partition, problem).toBuilder());
+    }
+
+    private synchronized void expect(int results) {
+        expected.submitted(results);
+        completeIfDone();
+    }
+
+    private void onResult(long correlationId, long begunNanos, AppendResult.Builder result) {
+        var response = ProduceResponse.newBuilder()
+                .setResult(result.setCorrelationId(correlationId))
+                .build();
+        synchronized (this) {
+            expected.arrived();
+            send(response);
+            completeIfDone();
+        }
+        watch.produced(
+                result.hasFailure() ? result.getFailure().getProblem().getCode() : 0, System.nanoTime() - begunNanos);
+        CallerRunsExecutor.afterwards(this::requestOwed);
+    }
+
+    /// Asks for as many requests as were answered, unless the client has stopped reading the answers. Not in the
+    /// monitor, nor within a partition's turn: on the network's own thread the next request comes before the asking
+    /// returns.
+    private void requestOwed() {
+        var owed = takeOwed();
+        if (owed > 0) {
+            responses.request(owed);
+        }
+    }
+
+    private synchronized int takeOwed() {
+        // A client that does not read its results may not send more, nor one that is beyond a quota.
+        if (ended || quota.isHeld() || !responses.isReady()) {
+            return 0;
+        }
+        return quota.isLimited() ? expected.takeOneOwed(keptBack()) : expected.takeRequestsOwed();
+    }
+
+    private int keptBack() {
+        return quota.isLimited() ? Math.max(0, facts.limits().produceMaxInFlightAppends() - LIMITED_IN_FLIGHT_MAX) : 0;
+    }
+
+    private synchronized void send(ProduceResponse response) {
+        if (!ended) {
+            sentSinceHeartbeat = true;
+            responses.onNext(response);
+        }
+    }
+
+    private synchronized void fail(Problem problem) {
+        if (!ended) {
+            end();
+            responses.onError(Problems.toStatus(problem));
+        }
+    }
+
+    private synchronized void completeIfDone() {
+        if (ended || !expected.isNone()) {
+            return;
+        }
+        if (halfClosed) {
+            end();
+            responses.onCompleted();
+        } else if (draining) {
+            fail(ServerProblems.shuttingDown());
+        }
+    }
+
+    private synchronized void end() {
+        ended = true;
+        quota.close();
+        openStreams.closed(this);
+        if (route != null) {
+            route.close();
+        }
+    }
+
+    /// A client that does not read has no use for more to read.
+    @Override
+    public synchronized void heartbeat() {
+        if (initial != null && !sentSinceHeartbeat && responses.isReady()) {
+            send(ProduceResponse.newBuilder()
+                    .setHeartbeat(Heartbeat.getDefaultInstance())
+                    .build());
+        }
+        sentSinceHeartbeat = false;
+    }
+
+    @Override
+    public synchronized void drain(Duration grace) {
+        draining = true;
+        send(ProduceResponse.newBuilder()
+                .setDraining(Draining.newBuilder()
+                        .setGrace(com.google.protobuf.Duration.newBuilder().setSeconds(grace.toSeconds())))
+                .build());
+        completeIfDone();
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {
+        end();
+    }
+
+    @Override
+    public synchronized void onCompleted() {
+        halfClosed = true;
+        completeIfDone();
+    }
+}

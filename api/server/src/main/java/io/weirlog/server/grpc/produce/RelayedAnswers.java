@@ -1,0 +1,66 @@
+package io.weirlog.server.grpc.produce;
+
+import io.grpc.Status;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.relay.Routes;
+import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+
+/// What another broker's answer to an append means, and what is said in its place where it gives none.
+final class RelayedAnswers {
+    private final TopicLookup topics;
+    private final BrokerId leader;
+
+    /// @param leader to whom the appends are sent
+    RelayedAnswers(TopicLookup topics, BrokerId leader) {
+        this.topics = topics;
+        this.leader = leader;
+    }
+
+    static LeaderAnswer of(AppendResult result) {
+        LeaderAnswer.Fate fate;
+        if (!result.hasFailure() || result.getFailure().getOutcome() != AppendOutcome.APPEND_OUTCOME_NOT_APPENDED) {
+            fate = LeaderAnswer.Fate.PERHAPS_IN_LOG;
+        } else if (Routes.goesElsewhere(result.getFailure().getProblem())) {
+            fate = LeaderAnswer.Fate.NOT_HERE;
+        } else {
+            fate = LeaderAnswer.Fate.REFUSED;
+        }
+        return new LeaderAnswer.Relayed(result, fate);
+    }
+
+    LeaderAnswer notAppended(TopicPartition id, Problem problem) {
+        return withLeader(id, AppendAnswers.notAppended(id.partition(), problem));
+    }
+
+    /// The link has ended, or does not open.
+    LeaderAnswer silent(TopicPartition id, String cause) {
+        return notAppended(id, ServerProblems.leaderSilent(leader, cause));
+    }
+
+    LeaderAnswer unknown(TopicPartition id, Problem problem) {
+        return withLeader(id, AppendAnswers.unknown(id.partition(), problem));
+    }
+
+    /// It was sent, and the leader has not answered in time.
+    LeaderAnswer overdue(TopicPartition id) {
+        return unknown(
+                id,
+                Problems.problem(
+                        Status.Code.DEADLINE_EXCEEDED,
+                        ErrorReason.ERROR_REASON_TIMED_OUT,
+                        "broker " + leader + ", to which the append was passed on, did not answer in time"));
+    }
+
+    private LeaderAnswer withLeader(TopicPartition id, AppendResult result) {
+        return of(topics.leader(id)
+                .map(current -> result.toBuilder().setLeader(current).build())
+                .orElse(result));
+    }
+}

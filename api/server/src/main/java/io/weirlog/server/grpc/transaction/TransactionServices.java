@@ -1,0 +1,129 @@
+package io.weirlog.server.grpc.transaction;
+
+import io.weirlog.coordinator.transaction.TransactionConfig;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
+import io.weirlog.metadata.MetadataClient;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.coordinator.CoordinatorPartitions;
+import io.weirlog.server.coordinator.Coordinators;
+import io.weirlog.server.coordinator.TopicCreation;
+import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
+import io.weirlog.server.partition.OpenTransactions;
+import io.weirlog.server.partition.ProducerIds;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.relay.Relay;
+import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.server.transaction.LocalMarkers;
+import io.weirlog.server.transaction.LocalTransactions;
+import io.weirlog.server.transaction.MarkerWriter;
+import io.weirlog.server.transaction.RelayedMarkers;
+import io.weirlog.server.transaction.TransactionKind;
+import io.weirlog.server.transaction.TransactionsTopic;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/// This broker's part in transactions: the coordinators of those whose partition of `__transactions` it leads, the
+/// markers that end them, and the way to all others.
+public final class TransactionServices implements AutoCloseable {
+    private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
+
+    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("weirlog-transactions-timer").factory());
+    private final TopicLookup topics;
+    private final Relay relay;
+    private final Executor executor;
+    private final LocalMarkers markers;
+    private final Coordinators<TransactionRequest, TransactionReply> coordinators;
+    private final CoordinatorCalls<TransactionRequest, TransactionReply> calls;
+    private final TransactionListing listing;
+    private final LocalTransactions local;
+    private final PartitionConfirmations confirmations;
+    private final LostMarkerCalls lostMarkerCalls;
+    private final LostMarkers lostMarkers;
+
+    /// @param log where markers go that this broker is to write
+    /// @param executor runs what may block
+    public TransactionServices(
+            TopicLookup topics,
+            ReplicaManager partitions,
+            LocalMarkers.Log log,
+            ProducerIds producerIds,
+            MetadataClient metadata,
+            TopicOpenings openings,
+            Relay relay,
+            Executor executor,
+            NodeConfig.Coordination config) {
+        this.topics = topics;
+        this.relay = relay;
+        this.executor = executor;
+        this.markers = new LocalMarkers(log);
+        var leaders = new RelayedMarkers(topics, markers, relay);
+        this.coordinators = new Coordinators<>(
+                topics.self(),
+                new TransactionKind(
+                        config(config), producerIds::nextForTransactions, new MarkerWriter(leaders, executor, timers)),
+                new Coordinators.Surroundings(
+                        CoordinatorPartitions.of(partitions),
+                        ReplicationClock.SYSTEM,
+                        executor,
+                        timers,
+                        DECOMPRESSED_BYTES_MAX));
+        var creation = new TopicCreation(TransactionsTopic.TOPIC, topics, metadata, openings::await, executor);
+        this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.TRANSACTIONS, executor);
+        this.listing = new TransactionListing(topics, coordinators, relay);
+        this.local = new LocalTransactions(coordinators, creation::attempt);
+        this.confirmations = new PartitionConfirmations(topics, calls, executor);
+        this.lostMarkerCalls = new LostMarkerCalls(topics, partitions, coordinators, relay);
+        this.lostMarkers = new LostMarkers(topics, lostMarkerCalls, leaders, executor);
+    }
+
+    private static TransactionConfig config(NodeConfig.Coordination config) {
+        var transactions = config.transactions();
+        return TransactionConfig.of(
+                config.memoryBytesPerKind() / TransactionsTopic.TOPIC.partitions(),
+                transactions.timeoutMillisMax(),
+                transactions.idleMillisMin(),
+                transactions.idleMillisMax());
+    }
+
+    /// Learns from the metadata what this broker leads.
+    public Coordinators<TransactionRequest, TransactionReply> coordinators() {
+        return coordinators;
+    }
+
+    /// For callers in this process.
+    public LocalTransactions local() {
+        return local;
+    }
+
+    /// For leaders of partitions.
+    public OpenTransactions open() {
+        return confirmations;
+    }
+
+    /// For clients.
+    ///
+    /// @param logs where the records and offsets of whole requests go
+    /// @param memory for requests that have not begun to be written yet
+    public TransactionApi api(AtomicWrites.Logs logs, RequestMemory memory) {
+        return new TransactionApi(
+                topics, calls, listing, new AtomicWrites(topics, calls, logs, relay, executor), lostMarkers, memory);
+    }
+
+    /// For other brokers.
+    public TransactionCoordinatorApi coordinatorApi() {
+        return new TransactionCoordinatorApi(calls, listing, markers, lostMarkerCalls);
+    }
+
+    @Override
+    public void close() {
+        coordinators.close();
+        timers.shutdownNow();
+    }
+}

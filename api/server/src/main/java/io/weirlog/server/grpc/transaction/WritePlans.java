@@ -1,0 +1,148 @@
+package io.weirlog.server.grpc.transaction;
+
+import com.google.protobuf.CodedOutputStream;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.grpc.produce.PartitionChooser;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.v1.Compression;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.RecordList;
+import io.weirlog.v1.TopicRecords;
+import io.weirlog.v1.WriteRequest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+
+/// Reads requests that are to be written as a whole, and refuses what cannot be before anything is written.
+final class WritePlans {
+    private static final int TIMEOUT_MILLIS_DEFAULT = 30_000;
+    private static final int TIMEOUT_MILLIS_MAX = 60_000;
+
+    private final TopicLookup topics;
+    private final PartitionChooser chooser = new PartitionChooser();
+
+    WritePlans(TopicLookup topics) {
+        this.topics = topics;
+    }
+
+    /// What a request comes to.
+    sealed interface Read {
+        record Plan(WritePlan plan) implements Read {}
+
+        record Wrong(Problem problem) implements Read {}
+    }
+
+    /// The topics that it names.
+    static List<TopicLookup.Named> names(WriteRequest request) {
+        return request.getRecordsList().stream()
+                .map(records -> new TopicLookup.Named(records.getTopic(), records.getTopicId(), partition(records)))
+                .toList();
+    }
+
+    private static OptionalInt partition(TopicRecords records) {
+        return records.hasPartition() ? OptionalInt.of(records.getPartition()) : OptionalInt.empty();
+    }
+
+    Read read(WriteRequest request) {
+        var mistake = mistake(request);
+        if (mistake.isPresent()) {
+            return new Read.Wrong(ServerProblems.invalidRequest(mistake.get()));
+        }
+        Map<TopicPartition, Collected> parts = new LinkedHashMap<>();
+        for (var records : request.getRecordsList()) {
+            var problem = collect(records, parts);
+            if (problem.isPresent()) {
+                return new Read.Wrong(problem.get());
+            }
+        }
+        return new Read.Plan(new WritePlan(
+                Uuids.uuid(request.getRequestId()).orElseThrow(),
+                contentHash(request),
+                parts.entrySet().stream()
+                        .map(part -> part.getValue().part(part.getKey()))
+                        .toList(),
+                request.hasOffsets() ? Optional.of(request.getOffsets()) : Optional.empty(),
+                request.hasTimeout() ? TransactionRpcs.millis(request.getTimeout()) : TIMEOUT_MILLIS_DEFAULT));
+    }
+
+    private static Optional<String> mistake(WriteRequest request) {
+        var timeoutMillis = TransactionRpcs.millis(request.getTimeout());
+        String message = null;
+        if (Uuids.uuid(request.getRequestId()).isEmpty()) {
+            message = "`request_id` must have 16 bytes, other ones for each request: a random UUID, for instance";
+        } else if (request.getRecordsCount() == 0) {
+            message = "`records` is empty: offsets alone are stored by GroupsService.CommitOffsets";
+        } else if (request.getRecordsList().stream().anyMatch(records -> records.getRecordsCount() == 0)) {
+            message = "an entry of `records` has no records";
+        } else if (request.getRecordsList().stream()
+                .anyMatch(records -> records.getCompression() == Compression.UNRECOGNIZED)) {
+            message = "`compression` is one that this version does not know";
+        } else if (request.hasOffsets() && request.getOffsets().getOffsetsCount() == 0) {
+            message = "`offsets` names a group, and no offsets";
+        } else if (request.hasTimeout() && (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX)) {
+            message = "`timeout` must be between 1 and " + TIMEOUT_MILLIS_MAX + " ms";
+        }
+        return Optional.ofNullable(message);
+    }
+
+    private Optional<Problem> collect(TopicRecords records, Map<TopicPartition, Collected> parts) {
+        if (InternalTopics.isReserved(records.getTopic())) {
+            return Optional.of(ServerProblems.internalTopic(records.getTopic()));
+        }
+        return switch (topics.find(records.getTopic(), records.getTopicId(), partition(records))) {
+            case TopicLookup.Found.Nothing(var problem) -> Optional.of(problem);
+            case TopicLookup.Found.Topic(var topic) -> {
+                var list = RecordList.newBuilder()
+                        .addAllRecords(records.getRecordsList())
+                        .build();
+                if (records.hasPartition()) {
+                    collected(parts, new TopicPartition(topic.id(), records.getPartition()), records)
+                            .addAllRecords(list.getRecordsList());
+                } else {
+                    chooser.choose(list, topic.partitions().size())
+                            .forEach((partition, indexes) -> indexes.forEach(
+                                    index -> collected(parts, new TopicPartition(topic.id(), partition), records)
+                                            .addRecords(list.getRecords(index))));
+                }
+                yield Optional.empty();
+            }
+        };
+    }
+
+    private static RecordList.Builder collected(
+            Map<TopicPartition, Collected> parts, TopicPartition id, TopicRecords records) {
+        return parts.computeIfAbsent(
+                        id, _ -> new Collected(records.getTopic(), records.getCompression(), RecordList.newBuilder()))
+                .records();
+    }
+
+    private record Collected(String topic, Compression compression, RecordList.Builder records) {
+        WritePlan.Part part(TopicPartition id) {
+            return new WritePlan.Part(id, topic, compression, records.build());
+        }
+    }
+
+    /// Of everything that is written. It tells a client's mistake from a repetition, and need not keep out anybody.
+    static long contentHash(WriteRequest request) {
+        var content = request.toBuilder().clearRequestId().clearTimeout().build();
+        var crc = new CRC32C();
+        var bytes = CodedOutputStream.newInstance(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+        try {
+            content.writeTo(bytes);
+            bytes.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a stream that goes nowhere", e);
+        }
+        return (long) content.getSerializedSize() << 32 | crc.getValue();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.grpc.transaction;
+
+import org.jspecify.annotations.NullMarked;

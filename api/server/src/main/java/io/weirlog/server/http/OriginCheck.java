@@ -1,0 +1,97 @@
+package io.weirlog.server.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Keeps web pages of strangers from topics and records. A browser sends what a page asks for from the machine of
+/// whoever looks at it, where a port may be open that others do not reach. So a page has to come from here:
+/// browsers say in `RequestOrigin` where it is from, at least before it may write.
+///
+/// A stranger may also make a name of its own site stand for this machine's address, so that the browser takes both
+/// for one (DNS rebinding). So calls from this machine have to name it by what no site on the Internet can be
+/// called, or by a name that was configured. Calls from elsewhere may use any: a proxy or a cluster has names that
+/// the node does not know.
+final class OriginCheck {
+    private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|[0-9]+(\\.[0-9]+){3}");
+    /// RFC 6761 and 6762, ICANN's resolution 2024.07.29.06, and what Kubernetes calls its services.
+    private static final List<String> PRIVATE_DOMAINS = List.of(".localhost", ".local", ".internal", ".svc");
+
+    private final Set<String> ownNames;
+
+    /// @param ownNames of this node
+    OriginCheck(Set<String> ownNames) {
+        this.ownNames = ownNames.stream().map(OriginCheck::name).collect(Collectors.toUnmodifiableSet());
+    }
+
+    void keepOut(HttpCall call) throws HttpRefusal {
+        var hosts = call.headers().getAll(HttpHeaderNames.HOST);
+        if (hosts.size() > 1) {
+            throw HttpRefusal.of("the request names several hosts");
+        }
+        var host = hosts.stream().findFirst();
+        var origins = call.headers().getAll(HttpHeaderNames.ORIGIN);
+        if (!origins.stream().allMatch(origin -> isOwn(origin, host))
+                || (origins.isEmpty() && isPartOfAnotherSite(call.headers()))) {
+            throw HttpRefusal.of(403, "a web page from elsewhere has no access to topics and records");
+        }
+        if (call.fromHere()
+                && host.filter(authority -> !isOwnName(name(authority))).isPresent()) {
+            throw HttpRefusal.of(
+                    403,
+                    "this node is not known by that name: call it localhost, by its address, or by its"
+                            + " client.advertised.host");
+        }
+    }
+
+    /// Images, scripts and frames are asked for without an origin. Their page does not get to see the answer, but it
+    /// could keep the node busy. A link from elsewhere is fine.
+    private static boolean isPartOfAnotherSite(HttpHeaders headers) {
+        var site = headers.get("Sec-Fetch-Site", "none");
+        return !site.equals("none")
+                && !site.equals("same-origin")
+                && !headers.get("Sec-Fetch-Dest", "").equals("document");
+    }
+
+    /// Whether the page comes from the address that it asks, or through a proxy that is known by the node's name.
+    /// Another port of this machine is somebody else's.
+    private boolean isOwn(String origin, Optional<String> host) {
+        int authority = origin.indexOf("://") + 3;
+        if (authority < 3) {
+            return false; // A page without a site of its own, such as a file, calls itself null.
+        }
+        var port = origin.startsWith("https:") ? ":443" : ":80";
+        var site = withoutPort(origin.substring(authority), port);
+        var name = name(site);
+        return host.filter(asked -> withoutPort(asked, port).equalsIgnoreCase(site))
+                        .isPresent()
+                || (ownNames.contains(name) && !isPrivate(name));
+    }
+
+    private static String withoutPort(String authority, String port) {
+        return authority.endsWith(port) ? authority.substring(0, authority.length() - port.length()) : authority;
+    }
+
+    private boolean isOwnName(String name) {
+        return isPrivate(name) || ownNames.contains(name);
+    }
+
+    /// Whether no site on the Internet can be called so.
+    private static boolean isPrivate(String name) {
+        return !name.contains(".")
+                || PRIVATE_DOMAINS.stream().anyMatch(name::endsWith)
+                || IP_ADDRESS.matcher(name).matches();
+    }
+
+    /// Without the port, and without the dot that may end a full name.
+    private static String name(String authority) {
+        int port = authority.lastIndexOf(':');
+        var name = port > authority.lastIndexOf(']') ? authority.substring(0, port) : authority;
+        return (name.endsWith(".") ? name.substring(0, name.length() - 1) : name).toLowerCase(Locale.ROOT);
+    }
+}

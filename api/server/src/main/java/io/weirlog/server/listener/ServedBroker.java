@@ -1,0 +1,97 @@
+package io.weirlog.server.listener;
+
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.handler.ssl.SslContext;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.NodeFacts;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.group.LocalGroups;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.network.ClientConnections;
+import io.weirlog.server.network.ClientThreads;
+import io.weirlog.server.partition.BatchAppends;
+import io.weirlog.server.partition.PartitionReads;
+import io.weirlog.server.partition.ProducerIds;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.Throttle;
+import io.weirlog.server.security.Authenticator;
+import io.weirlog.server.security.Authorizer;
+import io.weirlog.server.transaction.LocalTransactions;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/// What a [ClientPort] may use of the broker that it serves. All of it is there until the listener has closed.
+///
+/// @param listener the name of the endpoints that clients of this port are sent to, in the registrations of brokers
+/// @param topics the newest metadata, with the endpoints of all brokers
+public record ServedBroker(
+        String listener,
+        NodeConfig config,
+        NodeFacts facts,
+        TopicLookup topics,
+        Entries entries,
+        Bounds bounds,
+        Authenticator logins,
+        Authorizer guard,
+        Means means) {
+    /// The same broker for one of the protocol's ports.
+    public ServedBroker at(String otherListener) {
+        return new ServedBroker(otherListener, config, facts, topics, entries, bounds, logins, guard, means);
+    }
+
+    /// Says how long a client's next request has to wait.
+    public Throttle throttle() {
+        return bounds.throttle();
+    }
+
+    /// What the broker does for clients, whatever their protocol.
+    ///
+    /// @param services those of the contract, called within the process: for administration
+    /// @param producerIds that no other producer of the cluster has
+    /// @param partitions tell when there is more to read
+    /// @param groups that this broker coordinates
+    /// @param transactions that this broker coordinates
+    public record Entries(
+            Channel services,
+            ProducerIds producerIds,
+            BatchAppends appends,
+            PartitionReads reads,
+            ReplicaManager partitions,
+            LocalGroups groups,
+            LocalTransactions transactions) {
+        /// The services, called on behalf of that client.
+        public Channel servicesFor(ClientIdentity client) {
+            return ClientInterceptors.intercept(services, RequestOrigin.onBehalfOf(client));
+        }
+    }
+
+    /// What the clients of all listeners share.
+    ///
+    /// @param connections each connection is counted here before anything is read of it
+    /// @param requests what requests of this protocol hold from their first byte to their answer
+    /// @param appends what batches hold that are not answered yet
+    /// @param throttle charged with what each client sends and gets
+    public record Bounds(
+            ClientConnections connections, RequestMemory requests, RequestMemory appends, Throttle throttle) {}
+
+    /// @param executor for what may block
+    /// @param timers for short tasks that do not block
+    /// @param requests measures what clients ask for
+    /// @param network the threads of connections
+    /// @param tls secures connections, with certificates that are read again when they change; empty if TLS is off
+    public record Means(
+            Executor executor,
+            ScheduledExecutorService timers,
+            ReplicationClock clock,
+            MeterRegistry meters,
+            RequestMonitor requests,
+            ClientThreads network,
+            Optional<SslContext> tls) {}
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.listener;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,15 @@
+package io.weirlog.server.metrics;
+
+import java.util.Locale;
+
+/// What an append goes through at its leader; see [AppendTimes].
+enum AppendStage {
+    QUEUE,
+    APPEND,
+    REPLICATE,
+    RESPOND;
+
+    String tag() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,55 @@
+package io.weirlog.server.metrics;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.weirlog.common.BrokerId;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// The one place where the meters of a node come together: those of the JVM and the process from the start, the rest
+/// from the parts that are given [#registry].
+public final class NodeMeters implements AutoCloseable {
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final List<Runnable> refreshers = new CopyOnWriteArrayList<>();
+    private final JvmGcMetrics collections = new JvmGcMetrics();
+
+    /// @param node told with each meter: several nodes may live in one process
+    public NodeMeters(BrokerId node) {
+        registry.config().commonTags("node", node.toString());
+        new ClassLoaderMetrics().bindTo(registry);
+        new JvmMemoryMetrics().bindTo(registry);
+        new JvmThreadMetrics().bindTo(registry);
+        new ProcessorMetrics().bindTo(registry);
+        new FileDescriptorMetrics().bindTo(registry);
+        new UptimeMetrics().bindTo(registry);
+        collections.bindTo(registry);
+    }
+
+    public MeterRegistry registry() {
+        return registry;
+    }
+
+    /// `refresh` is run before the meters are shown: for those of which there are now more and now fewer.
+    public void beforeScrape(Runnable refresh) {
+        refreshers.add(refresh);
+    }
+
+    public String scrape() {
+        refreshers.forEach(Runnable::run);
+        return registry.scrape();
+    }
+
+    @Override
+    public void close() {
+        collections.close();
+        registry.close();
+    }
+}

@@ -1,0 +1,114 @@
+package io.weirlog.server.metrics;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.ProducerServiceGrpc;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Measures the requests of clients and logs the slow ones, for all protocols.
+/// Costs a few objects for each request, and nothing for each record.
+public final class RequestMonitor implements AutoCloseable {
+    private static final String PRODUCE = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
+    /// They take as long as the client has allowed them to wait for records.
+    private static final Set<String> WAITING =
+            Set.of(ConsumerServiceGrpc.getFetchMethod().getFullMethodName());
+
+    private final RequestMeters meters;
+    private final RequestMeters.Method produce;
+    private final SlowRequests slow;
+    private final SlowestAppends slowest = new SlowestAppends();
+
+    public RequestMonitor(BrokerId node, NodeConfig.Limits limits, MeterRegistry registry) {
+        this.meters = new RequestMeters(registry);
+        this.produce = meters.method(PRODUCE);
+        this.slow = new SlowRequests(node, limits.slowRequestMillis());
+    }
+
+    /// Counts a gRPC call that was refused because its address has too many open.
+    public void callRefused() {
+        meters.refused();
+    }
+
+    /// Measures a gRPC call from now on. The caller passes its status to the result exactly once.
+    public Consumer<Status.Code> callOpened(MethodDescriptor<?, ?> method, RequestOrigin origin) {
+        meters.calls().increment();
+        var name = method.getFullMethodName();
+        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+            var open = meters.open(name);
+            open.increment();
+            return _ -> {
+                meters.calls().decrement();
+                open.decrement();
+            };
+        }
+        var begunNanos = System.nanoTime();
+        return code -> {
+            meters.calls().decrement();
+            var nanos = System.nanoTime() - begunNanos;
+            meters.method(name).request(code.name(), nanos);
+            if (slow.isSlow(nanos) && !WAITING.contains(name) && !origin.isTold()) {
+                slow.call(RequestMeters.tag(name), code.name(), origin, nanos);
+            }
+        };
+    }
+
+    /// The requests of another protocol's method, for the port that serves it to measure.
+    ///
+    /// @param name beginning with the protocol's
+    /// @param slowIsTold whether slow ones are logged: not where clients let them wait, or where their appends are
+    ///     logged by themselves
+    public MethodMonitor method(String name, boolean slowIsTold) {
+        return new MethodMonitor(name, meters.method(name), slow, slowIsTold);
+    }
+
+    /// Reports the memory that one kind of requests holds.
+    public void measure(String kind, Supplier<Number> bytes) {
+        meters.memory(kind, bytes);
+    }
+
+    /// An append on a Produce stream was answered.
+    ///
+    /// @param code 0 if it was appended, else that of its problem
+    public void produced(int code, long nanos) {
+        produce.request(Status.fromCodeValue(code).getCode().name(), nanos);
+    }
+
+    /// Measures an append to a partition that is led here, from now on until `then` has been told its result.
+    ///
+    /// @param peer who sent it, if it is not part of a gRPC call
+    public Consumer<AppendResult> append(
+            String topic, TopicPartition id, Optional<ClientIdentity> peer, Consumer<AppendResult> then) {
+        return new AppendTimes(this, topic, id, RequestOrigin.currentOr(peer), then);
+    }
+
+    /// The appends that took longest, for whoever asks why.
+    public SlowestAppends slowest() {
+        return slowest;
+    }
+
+    void appended(AppendTimes append, RequestOrigin origin) {
+        if (append.wasWritten()) {
+            meters.append(append);
+            slowest.appended(append, origin);
+        }
+        if (slow.isSlow(append.totalNanos())) {
+            slow.append(append, origin);
+        }
+    }
+
+    @Override
+    public void close() {
+        meters.close();
+    }
+}

@@ -1,0 +1,78 @@
+package io.weirlog.server.metrics;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.server.request.RequestOrigin;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The slowest append to each partition led here within the last minutes, and what it spent in each stage. So somebody
+/// who asks later why appends were slow gets an answer. Costs a lookup for each append.
+public final class SlowestAppends {
+    private static final long KEPT_NANOS = Duration.ofMinutes(5).toNanos();
+    /// Beyond, all are forgotten, and noted anew.
+    private static final int PARTITIONS_MAX = 10_000;
+
+    private final Map<TopicPartition, Noted> noted = new ConcurrentHashMap<>();
+
+    /// @param client for people; empty if they may not know it
+    /// @param queue see [AppendTimes] for the stages
+    public record Slowest(
+            Instant at, String client, Duration queue, Duration append, Duration replicate, Duration respond) {
+        public Duration total() {
+            return queue.plus(append).plus(replicate).plus(respond);
+        }
+
+        public Slowest withoutClient() {
+            return new Slowest(at, "", queue, append, replicate, respond);
+        }
+    }
+
+    private record Noted(Slowest append, long answeredNanos, long totalNanos) {
+        boolean isOver(long nowNanos) {
+            return nowNanos - answeredNanos > KEPT_NANOS;
+        }
+    }
+
+    /// Two at the same time may leave the faster one: the next slow append corrects that.
+    void appended(AppendTimes append, RequestOrigin origin) {
+        var id = append.id();
+        var known = noted.get(id);
+        if (known != null && append.totalNanos() <= known.totalNanos() && !known.isOver(append.answeredNanos())) {
+            return;
+        }
+        if (known == null && noted.size() >= PARTITIONS_MAX) {
+            noted.clear();
+        }
+        var slowest = new Slowest(
+                Instant.now(),
+                origin.client().toString(),
+                Duration.ofNanos(append.nanos(AppendStage.QUEUE)),
+                Duration.ofNanos(append.nanos(AppendStage.APPEND)),
+                Duration.ofNanos(append.nanos(AppendStage.REPLICATE)),
+                Duration.ofNanos(append.nanos(AppendStage.RESPOND)));
+        noted.put(id, new Noted(slowest, append.answeredNanos(), append.totalNanos()));
+    }
+
+    /// Partitions whose slowest append took at least so long, the slowest first.
+    public List<TopicPartition> slowerThan(Duration min, int countMax) {
+        var nowNanos = System.nanoTime();
+        return noted.entrySet().stream()
+                .filter(entry -> entry.getValue().totalNanos() >= min.toNanos()
+                        && !entry.getValue().isOver(nowNanos))
+                .sorted(Comparator.comparingLong(entry -> -entry.getValue().totalNanos()))
+                .limit(countMax)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    public Optional<Slowest> of(TopicPartition id) {
+        return Optional.ofNullable(noted.get(id))
+                .filter(one -> !one.isOver(System.nanoTime()))
+                .map(Noted::append);
+    }
+}

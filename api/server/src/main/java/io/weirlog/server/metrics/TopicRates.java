@@ -1,0 +1,75 @@
+package io.weirlog.server.metrics;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.TopicTraffic.Totals;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/// How much clients write to each topic here and read from it, over the last 15 seconds or so: for people who look at
+/// it now and then, and have no former figure to compare with. Thread-safe.
+public final class TopicRates implements AutoCloseable {
+    private static final int WINDOW_SECONDS = 15;
+    private static final int SAMPLE_SECONDS = 5;
+    private static final int SAMPLES_MAX = WINDOW_SECONDS / SAMPLE_SECONDS;
+
+    private final ReplicaManager partitions;
+    private final ScheduledFuture<?> sampling;
+    /// The oldest first.
+    private final Deque<Sample> samples = new ArrayDeque<>();
+
+    private record Sample(long atNanos, Map<TopicId, Totals> totals) {}
+
+    /// In a second.
+    public record Rates(double recordsWritten, double bytesWritten, double bytesRead) {}
+
+    /// @param timers for short tasks
+    public TopicRates(ReplicaManager partitions, ScheduledExecutorService timers) {
+        this.partitions = partitions;
+        sample();
+        sampling = timers.scheduleWithFixedDelay(this::sample, SAMPLE_SECONDS, SAMPLE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private synchronized void sample() {
+        partitions.traffic().keepOnly(partitions.ledBytes().keySet());
+        samples.addLast(new Sample(System.nanoTime(), partitions.traffic().totals()));
+        if (samples.size() > SAMPLES_MAX) {
+            samples.removeFirst();
+        }
+    }
+
+    /// Of the topics with any traffic.
+    public synchronized Map<TopicId, Rates> now() {
+        var first = samples.getFirst();
+        // Within the first second a single batch would look like a flood.
+        double seconds = Math.max(1, (System.nanoTime() - first.atNanos) / 1e9);
+        var rates = new HashMap<TopicId, Rates>();
+        partitions.traffic().totals().forEach((id, now) -> {
+            var then = first.totals.getOrDefault(id, Totals.NONE);
+            if (!now.equals(then)) {
+                rates.put(
+                        id,
+                        new Rates(
+                                perSecond(then.recordsWritten(), now.recordsWritten(), seconds),
+                                perSecond(then.bytesWritten(), now.bytesWritten(), seconds),
+                                perSecond(then.bytesRead(), now.bytesRead(), seconds)));
+            }
+        });
+        return rates;
+    }
+
+    /// A topic that left this broker and came back begins at 0 again.
+    private static double perSecond(long then, long now, double seconds) {
+        return Math.max(0, now - then) / seconds;
+    }
+
+    @Override
+    public void close() {
+        sampling.cancel(false);
+    }
+}

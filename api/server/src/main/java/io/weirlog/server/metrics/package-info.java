@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.metrics;
+
+import org.jspecify.annotations.NullMarked;

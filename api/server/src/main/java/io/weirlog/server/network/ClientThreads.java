@@ -1,0 +1,62 @@
+package io.weirlog.server.network;
+
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// The network threads of the ports for clients. These share them with nothing else: appends are checked on them, and
+/// a batch that takes long to unpack must not keep this node from telling the others that it lives.
+public final class ClientThreads implements AutoCloseable {
+    /// The library's own choice: two for each processor.
+    private static final int DEFAULT_COUNT = 0;
+
+    private static final int END_SECONDS_MAX = 5;
+
+    private final EventLoopGroup accepting = threads("weirlog-accept", 1);
+    private final EventLoopGroup serving = threads("weirlog-client", DEFAULT_COUNT);
+
+    /// Only where there is a port for them.
+    private Optional<EventLoopGroup> sending = Optional.empty();
+
+    private static EventLoopGroup threads(String name, int count) {
+        return threads(name, count, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    private static EventLoopGroup threads(String name, int count, IoHandlerFactory transport) {
+        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), transport);
+    }
+
+    public NettyServerBuilder serve(NettyServerBuilder server) {
+        return server.channelType(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .bossEventLoopGroup(accepting)
+                .workerEventLoopGroup(serving);
+    }
+
+    /// For a port that speaks another protocol than gRPC, and sends slices of logs: the system does that by itself
+    /// only for Java's own sockets.
+    public synchronized ServerBootstrap bootstrap() {
+        var threads = sending.orElseGet(() -> threads("weirlog-sender", DEFAULT_COUNT, NioIoHandler.newFactory()));
+        sending = Optional.of(threads);
+        return new ServerBootstrap().channel(NioServerSocketChannel.class).group(threads);
+    }
+
+    /// They end a moment after the last call has.
+    @Override
+    public synchronized void close() {
+        var _ = accepting.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS);
+        var _ = serving.shutdownGracefully(1, END_SECONDS_MAX, TimeUnit.SECONDS);
+        sending.ifPresent(threads -> {
+            var _ = threads.shutdownGracefully(1, END_SECONDS_MAX, TimeUnit.SECONDS);
+        });
+    }
+}

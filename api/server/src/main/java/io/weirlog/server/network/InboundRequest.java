@@ -1,0 +1,181 @@
+package io.weirlog.server.network;
+
+import io.grpc.Context;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.ProducerServiceGrpc;
+
+/// What the network holds of one call's requests. On the connection's thread.
+///
+/// ```
+/// DATA frames ──> arriving ──> complete ──> nobody's, or the service's own account
+///                 not a whole  until the next message is complete, or the call ends:
+///                 message yet  the service has it, and nothing counts it there
+/// ```
+/// Appends take memory for themselves as soon as a service has them, so that they are not counted twice.
+public final class InboundRequest extends ServerStreamTracer {
+    private static final String PRODUCE = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
+    private static final String APPEND = ProducerServiceGrpc.getAppendMethod().getFullMethodName();
+    private static final int MESSAGE_HEADER_BYTES = 5;
+    /// What a frame costs besides its bytes: a message may come in frames of one byte each.
+    private static final int FRAME_BYTES = 256;
+
+    /// The call that is being served, if it came over the network.
+    public static final Context.Key<InboundRequest> KEY = Context.key("weirlog-arriving-request");
+
+    private final InboundRequests connection;
+    private final String method;
+    private final long openedNanos;
+    private long arriving;
+    private long frames;
+    /// The largest of the call's large frames: a few bytes at the end of one keep all of its memory.
+    private int largeFrameBytes;
+    /// Of messages that are complete, and may share a large frame with the one that is arriving.
+    private long sharedBytes;
+
+    private long complete;
+    /// There while a message is arriving.
+    private long messageNanos;
+
+    private boolean messageBegun;
+    private int streamId;
+    private boolean sentAll;
+    private boolean ended;
+    private long endedNanos;
+    private boolean answerHeld;
+    private long heldNanos;
+    /// Also set on another thread.
+    private volatile boolean oneMessage;
+
+    private volatile boolean compressed;
+
+    private volatile boolean answered;
+    private volatile long answeredNanos;
+
+    InboundRequest(InboundRequests connection, String method, long nowNanos) {
+        this.connection = connection;
+        this.method = method;
+        this.openedNanos = nowNanos;
+    }
+
+    @Override
+    public Context filterContext(Context context) {
+        return context.withValue(KEY, this);
+    }
+
+    /// Ends the call. Any thread.
+    void refuse(Problem problem) {
+        connection.refuse(this, problem);
+    }
+
+    long heldBytes() {
+        return ended ? 0 : arriving + complete + frames * FRAME_BYTES + sharedBytes;
+    }
+
+    int streamId() {
+        return streamId;
+    }
+
+    void opened(int newStreamId) {
+        streamId = newStreamId;
+    }
+
+    /// A frame has come; gRPC has not seen it yet.
+    void arrived(int bytes) {
+        arriving += bytes;
+        frames++;
+        if (bytes > Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE) {
+            largeFrameBytes = Math.max(largeFrameBytes, bytes);
+        }
+    }
+
+    /// The client sends nothing more.
+    void sentAll() {
+        sentAll = true;
+        if (method.equals(APPEND)) {
+            change(() -> complete = 0);
+        }
+    }
+
+    @Override
+    public void serverCallStarted(ServerCallInfo<?, ?> call) {
+        oneMessage = call.getMethodDescriptor().getType().clientSendsOneMessage();
+    }
+
+    @Override
+    public void inboundMessage(int number) {
+        messageBegun = true;
+        messageNanos = System.nanoTime();
+    }
+
+    @Override
+    public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+        messageBegun = false;
+        change(() -> {
+            arriving = Math.max(0, arriving - wireBytes - MESSAGE_HEADER_BYTES);
+            sharedBytes = arriving == 0 ? 0 : Math.min(largeFrameBytes, sharedBytes + wireBytes + MESSAGE_HEADER_BYTES);
+            frames = 0;
+            complete = method.equals(PRODUCE) || (method.equals(APPEND) && sentAll) ? 0 : wireBytes;
+        });
+        compressed = uncompressedBytes < 0;
+    }
+
+    /// A compressed message is unpacked by whoever reads it, piece by piece.
+    @Override
+    public void inboundUncompressedSize(long bytes) {
+        if (compressed && !method.equals(PRODUCE) && !method.equals(APPEND)) {
+            connection.execute(() -> change(() -> complete += bytes));
+        }
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+        endedNanos = System.nanoTime();
+        change(() -> ended = true);
+    }
+
+    private void change(Runnable step) {
+        var before = heldBytes();
+        step.run();
+        connection.changed(heldBytes() - before);
+    }
+
+    /// @param isHeld whether the network still holds a part of what the client was sent
+    void answer(boolean isHeld, long nowNanos) {
+        if (isHeld && !answerHeld) {
+            heldNanos = nowNanos;
+        }
+        answerHeld = isHeld;
+    }
+
+    /// Whether the client has begun something that it should have ended by now: a message, a request that is one
+    /// message, or its side of a call that is over.
+    boolean isLate(long nowNanos, long nanosMax) {
+        if (ended) {
+            return nowNanos - endedNanos > nanosMax;
+        }
+        return (messageBegun && nowNanos - messageNanos > nanosMax)
+                || (oneMessage && !sentAll && nowNanos - openedNanos > nanosMax);
+    }
+
+    /// The service has said its last word. Any thread.
+    public void answered() {
+        answeredNanos = System.nanoTime();
+        answered = true;
+    }
+
+    /// Whether the client should have read everything by now: the answer to its only message, or the rest of a
+    /// stream that is over. Before that it may take its time on streams.
+    boolean readsTooSlowly(long nowNanos, long nanosMax) {
+        return !ended
+                && answerHeld
+                && nowNanos - heldNanos > nanosMax
+                && (oneMessage || (answered && nowNanos - answeredNanos > nanosMax));
+    }
+
+    boolean isEnded() {
+        return ended;
+    }
+}

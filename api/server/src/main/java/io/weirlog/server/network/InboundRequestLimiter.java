@@ -1,0 +1,90 @@
+package io.weirlog.server.network;
+
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.request.RequestMemory;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+
+/// Bounds what the network holds of requests before a service has them: the memory, over the whole port and for
+/// each address, and the time that one request may take to arrive.
+///
+/// gRPC collects a message up to its largest size, and takes a window more from each stream that is not read at the
+/// moment. Interceptors see nothing of either. A port is bounded by two parts of one object: its connections are
+/// watched from their beginning ([#watch]), and its server makes a tracer of each call ([#newServerStreamTracer]).
+/// Thread-safe.
+public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
+    /// At 8 MiB, the largest request by default, a link of half a megabit per second is fast enough.
+    private static final Duration REQUEST_TIME_MAX = Duration.ofMinutes(3);
+
+    /// The connection whose thread is opening a call: gRPC asks for the call's tracer meanwhile, and says nothing
+    /// of where it belongs.
+    static final ThreadLocal<InboundRequests> OPENING = new ThreadLocal<>();
+
+    private static final ServerStreamTracer UNWATCHED = new ServerStreamTracer() {};
+
+    /// Each may hold one such frame that is not counted: 16 MiB together.
+    private static final int CONNECTIONS_WITH_LARGE_FRAMES_MAX = 64;
+
+    /// A frame counts as a whole, however small its requests are. An address needs room for many frames, or
+    /// requests would be refused that fit when they come in small ones.
+    private static final int SHARE_FOR_LARGE_FRAMES_BYTES_MIN = 16 * LargeFrames.BYTES_MAX;
+
+    private final Semaphore largeFrames = new Semaphore(CONNECTIONS_WITH_LARGE_FRAMES_MAX);
+    private final RequestMemory memory;
+    private final Duration requestTimeMax;
+
+    public InboundRequestLimiter(NodeConfig.Limits limits) {
+        this(RequestMemory.ofTheTransport(limits), REQUEST_TIME_MAX);
+    }
+
+    /// @param memory what requests that no service has taken may hold
+    /// @param requestTimeMax for a request from its beginning to its end
+    InboundRequestLimiter(RequestMemory memory, Duration requestTimeMax) {
+        this.memory = memory;
+        this.requestTimeMax = requestTimeMax;
+    }
+
+    /// To be called before the connection gets its first frame.
+    ///
+    /// @param port the name of the listener that it comes to
+    public void watch(Http2ConnectionHandler connection, String port) {
+        connection
+                .decoder()
+                .frameListener(new InboundRequests(
+                        connection, connection.decoder().frameListener(), port, memory, requestTimeMax));
+    }
+
+    /// Lets the client send large frames once it writes fast. To be called before a connection without TLS is
+    /// read from.
+    public void offerLargeFrames(ChannelPipeline pipeline, Http2ConnectionHandler connection) {
+        if (memory.bytesPerAddressMax() < SHARE_FOR_LARGE_FRAMES_BYTES_MIN) {
+            return;
+        }
+        Runnable announce = () -> {
+            var context = pipeline.context(connection);
+            if (context != null) {
+                var settings = new Http2Settings().maxFrameSize(LargeFrames.BYTES_MAX);
+                var _ = connection.encoder().writeSettings(context, settings, context.newPromise());
+                context.flush();
+            }
+        };
+        pipeline.addFirst(new LargeFrames(largeFrames, PooledByteBufAllocator.DEFAULT, announce, System::nanoTime));
+    }
+
+    /// What is taken now.
+    public long bytesInUse() {
+        return memory.bytesInUse();
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
+        var connection = OPENING.get();
+        return connection == null ? UNWATCHED : connection.open(fullMethodName);
+    }
+}

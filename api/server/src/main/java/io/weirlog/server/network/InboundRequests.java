@@ -1,0 +1,308 @@
+package io.weirlog.server.network;
+
+import io.grpc.InternalMetadata;
+import io.grpc.InternalStatus;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListener;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.AsciiString;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The requests that are arriving on one connection. Sees each frame before gRPC does, on the connection's thread.
+///
+/// A call that has to end is told why, in the form that gRPC gives to errors, and then reset: the client may be
+/// sending still.
+final class InboundRequests extends Http2FrameListenerDecorator {
+    /// So much of each connection counts for nothing: most requests are smaller, and need no shared counter.
+    private static final int FREE_BYTES = 4 * 1024;
+    /// Memory is taken in pieces of this size.
+    private static final int PIECE_BYTES = 64 * 1024;
+    /// How often late requests are looked for, in the time that one may take.
+    private static final int LOOKS = 8;
+
+    /// An answer may take so many times longer than its request: it may be larger.
+    private static final int ANSWER_TIMES = 5;
+
+    private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding();
+
+    private final Http2ConnectionHandler handler;
+    private final Http2Connection.PropertyKey key;
+    /// The listener's name.
+    private final String port;
+    private final RequestMemory memory;
+    private final long requestNanosMax;
+    private Optional<ClientIdentity> client = Optional.empty();
+    private @Nullable InboundRequest opened;
+    /// There once the first call has come.
+    private volatile @Nullable ChannelHandlerContext own;
+
+    private long heldBytes;
+    private long takenBytes;
+    private boolean closed;
+
+    InboundRequests(
+            Http2ConnectionHandler handler,
+            Http2FrameListener next,
+            String port,
+            RequestMemory memory,
+            Duration requestTimeMax) {
+        super(next);
+        this.handler = handler;
+        this.key = handler.connection().newKey();
+        this.port = port;
+        this.memory = memory;
+        this.requestNanosMax = requestTimeMax.toNanos();
+    }
+
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext context, int streamId, Http2Headers headers, int padding, boolean endOfStream)
+            throws Http2Exception {
+        opening(
+                context,
+                streamId,
+                endOfStream,
+                () -> super.onHeadersRead(context, streamId, headers, padding, endOfStream));
+    }
+
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext context,
+            int streamId,
+            Http2Headers headers,
+            int dependency,
+            short weight,
+            boolean exclusive,
+            int padding,
+            boolean endOfStream)
+            throws Http2Exception {
+        opening(
+                context,
+                streamId,
+                endOfStream,
+                () -> super.onHeadersRead(
+                        context, streamId, headers, dependency, weight, exclusive, padding, endOfStream));
+    }
+
+    @FunctionalInterface
+    private interface Reading {
+        void run() throws Http2Exception;
+    }
+
+    private void opening(ChannelHandlerContext context, int streamId, boolean endOfStream, Reading reading)
+            throws Http2Exception {
+        begin(context);
+        InboundRequestLimiter.OPENING.set(this);
+        try {
+            reading.run();
+        } finally {
+            InboundRequestLimiter.OPENING.remove();
+            var stream = handler.connection().stream(streamId);
+            if (opened != null && stream != null) {
+                opened.opened(streamId);
+                stream.setProperty(key, opened);
+            }
+            opened = null;
+        }
+        if (endOfStream) {
+            sentAll(streamId);
+        }
+    }
+
+    private void begin(ChannelHandlerContext context) {
+        if (own != null) {
+            return;
+        }
+        own = context;
+        client = Optional.of(
+                ClientIdentity.at(port, Optional.ofNullable(context.channel().remoteAddress())));
+        var looking = context.executor()
+                .scheduleAtFixedRate(
+                        () -> endLateOnes(context),
+                        requestNanosMax / LOOKS,
+                        requestNanosMax / LOOKS,
+                        TimeUnit.NANOSECONDS);
+        var _ = context.channel().closeFuture().addListener(_ -> {
+            looking.cancel(false);
+            closed = true;
+            memory.release(client, takenBytes);
+            takenBytes = 0;
+        });
+    }
+
+    /// gRPC asks for what traces the call that is being opened.
+    ServerStreamTracer open(String method) {
+        opened = new InboundRequest(this, method, System.nanoTime());
+        return opened;
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean endOfStream)
+            throws Http2Exception {
+        var request = request(handler.connection().stream(streamId));
+        if (request != null && !request.isEnded()) {
+            var before = request.heldBytes();
+            request.arrived(data.readableBytes());
+            heldBytes += request.heldBytes() - before;
+            var room = settle();
+            if (room != RequestMemory.Room.TAKEN) {
+                throw refusal(context, streamId, ServerProblems.overloaded(limit(room)), Http2Error.REFUSED_STREAM);
+            }
+        }
+        var processed = super.onDataRead(context, streamId, data, padding, endOfStream);
+        if (endOfStream) {
+            sentAll(streamId);
+        }
+        return processed;
+    }
+
+    private static String limit(RequestMemory.Room room) {
+        return room == RequestMemory.Room.ADDRESS_FULL
+                ? "memory for requests that are arriving from one address (request.memory.percent.per.address)"
+                : "memory for requests that are arriving (request.memory.bytes)";
+    }
+
+    private void sentAll(int streamId) {
+        var request = request(handler.connection().stream(streamId));
+        if (request != null) {
+            request.sentAll();
+        }
+    }
+
+    private @Nullable InboundRequest request(@Nullable Http2Stream stream) {
+        return stream == null ? null : stream.getProperty(key);
+    }
+
+    /// Any thread: runs the task on that of the connection.
+    void execute(Runnable task) {
+        Objects.requireNonNull(own, "no call has come").executor().execute(task);
+    }
+
+    /// Any thread: ends the call, if it is still open.
+    void refuse(InboundRequest request, Problem problem) {
+        execute(() -> {
+            if (!request.isEnded()) {
+                end(Objects.requireNonNull(own), request.streamId(), problem);
+            }
+        });
+    }
+
+    /// Once the connection has ended gRPC ends all its calls, but only those of streams that are still open: a
+    /// write that fails would close this one.
+    private void end(ChannelHandlerContext context, int streamId, Problem problem) {
+        if (!context.channel().isActive()) {
+            return;
+        }
+        handler.onError(context, true, refusal(context, streamId, problem, Http2Error.CANCEL));
+        context.flush();
+    }
+
+    /// One of the requests holds so much more, or less.
+    void changed(long bytes) {
+        heldBytes += bytes;
+        if (bytes < 0) {
+            var _ = settle();
+        }
+    }
+
+    /// Takes memory for what is held, or gives it back.
+    private RequestMemory.Room settle() {
+        if (closed) {
+            return RequestMemory.Room.TAKEN;
+        }
+        var wanted = heldBytes <= FREE_BYTES ? 0 : (heldBytes + PIECE_BYTES - 1) / PIECE_BYTES * PIECE_BYTES;
+        if (wanted > takenBytes) {
+            var room = memory.tryAcquire(client, wanted - takenBytes);
+            if (room != RequestMemory.Room.TAKEN) {
+                return room;
+            }
+        } else if (wanted < takenBytes) {
+            memory.release(client, takenBytes - wanted);
+        }
+        takenBytes = wanted;
+        return RequestMemory.Room.TAKEN;
+    }
+
+    private void endLateOnes(ChannelHandlerContext context) {
+        var nowNanos = System.nanoTime();
+        var late = new ArrayList<Http2Stream>();
+        try {
+            handler.connection().forEachActiveStream(stream -> {
+                var request = request(stream);
+                if (request != null) {
+                    request.answer(handler.encoder().flowController().hasFlowControlled(stream), nowNanos);
+                    if (request.isLate(nowNanos, requestNanosMax)
+                            || request.readsTooSlowly(nowNanos, ANSWER_TIMES * requestNanosMax)) {
+                        late.add(stream);
+                    }
+                }
+                return true;
+            });
+        } catch (Http2Exception e) {
+            throw new IllegalStateException("looking at streams fails for no reason", e);
+        }
+        for (var stream : late) {
+            if (Objects.requireNonNull(request(stream)).isEnded()) {
+                // Its answer was sent long ago, and the client keeps its own side open.
+                var _ = handler.resetStream(context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
+            } else {
+                end(
+                        context,
+                        stream.id(),
+                        ServerProblems.tooSlow(TimeUnit.NANOSECONDS.toSeconds(requestNanosMax), ANSWER_TIMES));
+            }
+        }
+        context.flush();
+    }
+
+    /// Tells the client why, and what resets the call behind that.
+    ///
+    /// @param error what it sees if the answer does not get through
+    private Http2Exception refusal(ChannelHandlerContext context, int streamId, Problem problem, Http2Error error) {
+        var status = Problems.toStatus(problem);
+        var trailers = Status.trailersFromThrowable(status);
+        var metadata = trailers == null ? new Metadata() : trailers;
+        metadata.put(InternalStatus.CODE_KEY, status.getStatus());
+        metadata.put(InternalStatus.MESSAGE_KEY, problem.getMessage());
+        var headers = new DefaultHttp2Headers();
+        var stream = handler.connection().stream(streamId);
+        if (stream != null && !stream.isHeadersSent()) {
+            headers.status("200").set("content-type", "application/grpc");
+        }
+        var serialized = InternalMetadata.serialize(metadata);
+        for (int i = 0; i < serialized.length; i += 2) {
+            var name = new AsciiString(serialized[i]);
+            boolean binary = name.endsWith(Metadata.BINARY_HEADER_SUFFIX);
+            headers.add(name, new AsciiString(binary ? BASE64.encode(serialized[i + 1]) : serialized[i + 1]));
+        }
+        // Where the call is over for the client already, this would be an error of the whole connection.
+        if (stream != null
+                && stream.state().localSideOpen()
+                && context.channel().isActive()) {
+            var _ = handler.encoder().writeHeaders(context, streamId, headers, 0, true, context.newPromise());
+        }
+        return Http2Exception.streamError(streamId, error, problem.getMessage());
+    }
+}

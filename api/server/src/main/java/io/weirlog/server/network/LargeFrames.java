@@ -1,0 +1,156 @@
+package io.weirlog.server.network;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a client that writes fast send HTTP/2 frames of 256 KiB instead of 16 KiB, and reads each of them right
+/// into memory of its size. Each frame costs both sides the same work, whatever it holds.
+///
+/// Only some connections get them, because that memory is taken before [InboundRequestLimiter] can count the frame. A
+/// slow link never does: gRPC takes a client for gone while no whole frame comes.
+///
+/// The first handler of a connection without TLS. It changes no byte, and leaves all errors to HTTP/2's decoder.
+final class LargeFrames extends ChannelInboundHandlerAdapter {
+    static final int BYTES_MAX = 256 << 10;
+    /// A connection is fast if it brings so much in a second.
+    static final int FAST_BYTES = 2 << 20;
+
+    private static final int PREFACE_BYTES = 24;
+    private static final int LENGTH_BYTES = 3;
+
+    private final Semaphore places;
+    private final ByteBufAllocator allocator;
+    private final Runnable announce;
+    private final LongSupplier nanoTime;
+    private boolean allowed;
+    private long countedBytes;
+    private long countedSinceNanos;
+    /// Until the next frame begins.
+    private int passingBytes = PREFACE_BYTES;
+    /// What has come of a frame's header.
+    private int headerBytes;
+
+    private int length;
+    /// What has come of a large frame's payload, in memory for all of it.
+    private @Nullable ByteBuf payload;
+
+    /// @param places one for each connection that may have large frames
+    /// @param announce tells the client that it may send frames of [#BYTES_MAX]
+    LargeFrames(Semaphore places, ByteBufAllocator allocator, Runnable announce, LongSupplier nanoTime) {
+        this.places = places;
+        this.allocator = allocator;
+        this.announce = announce;
+        this.nanoTime = nanoTime;
+        this.countedSinceNanos = nanoTime.getAsLong();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        var config = context.channel().config();
+        config.setRecvByteBufAllocator(new FrameMemory(config.getRecvByteBufAllocator(), () -> payload));
+    }
+
+    // Two buffers are equal if their bytes are.
+    @SuppressWarnings("ReferenceEquality")
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object read) {
+        var bytes = (ByteBuf) read;
+        try {
+            if (bytes == payload) {
+                passIfWhole(context, bytes);
+                return;
+            }
+            var count = bytes.readableBytes();
+            while (bytes.isReadable()) {
+                var begun = payload;
+                if (begun == null) {
+                    passUpToLargePayload(context, bytes);
+                } else {
+                    begun.writeBytes(bytes, Math.min(bytes.readableBytes(), begun.writableBytes()));
+                    passIfWhole(context, begun);
+                }
+            }
+            allowIfFast(count);
+        } catch (OutOfMemoryError e) {
+            // The rest of this read is lost. gRPC would read on until its GOAWAY is written, across the gap.
+            var _ = context.close();
+            throw e;
+        } finally {
+            bytes.release();
+        }
+    }
+
+    private void passIfWhole(ChannelHandlerContext context, ByteBuf begun) {
+        if (!begun.isWritable()) {
+            payload = null;
+            context.fireChannelRead(begun);
+        }
+    }
+
+    private void passUpToLargePayload(ChannelHandlerContext context, ByteBuf bytes) {
+        var start = bytes.readerIndex();
+        while (bytes.isReadable() && payload == null) {
+            if (passingBytes > 0) {
+                var count = Math.min(passingBytes, bytes.readableBytes());
+                bytes.skipBytes(count);
+                passingBytes -= count;
+            } else {
+                readOfHeader(bytes);
+            }
+        }
+        context.fireChannelRead(bytes.retainedSlice(start, bytes.readerIndex() - start));
+    }
+
+    private void readOfHeader(ByteBuf bytes) {
+        var next = bytes.readUnsignedByte();
+        if (headerBytes < LENGTH_BYTES) {
+            length = length << Byte.SIZE | next;
+        }
+        headerBytes++;
+        if (headerBytes < Http2CodecUtil.FRAME_HEADER_LENGTH) {
+            return;
+        }
+        var isLarge = allowed && length > Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE && length <= BYTES_MAX;
+        if (isLarge && length > bytes.readableBytes()) {
+            payload = allocator.directBuffer(length, length);
+        } else {
+            passingBytes = length;
+        }
+        headerBytes = 0;
+        length = 0;
+    }
+
+    private void allowIfFast(int bytes) {
+        countedBytes += bytes;
+        if (allowed || countedBytes < FAST_BYTES) {
+            return;
+        }
+        var nowNanos = nanoTime.getAsLong();
+        allowed = nowNanos - countedSinceNanos <= TimeUnit.SECONDS.toNanos(1) && places.tryAcquire();
+        countedBytes = 0;
+        countedSinceNanos = nowNanos;
+        if (allowed) {
+            announce.run();
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        var rest = payload;
+        payload = null;
+        if (rest != null) {
+            rest.release();
+        }
+        if (allowed) {
+            allowed = false;
+            places.release();
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.weirlog.server.network;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.weirlog.server.ServerProblems;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes messages of what clients send. What cannot be read is refused with a reason: gRPC would say no more than
+/// that something failed, and log each of them.
+///
+/// Refused are also requests that would become far larger as objects than they are on the wire: an empty message
+/// within another takes two bytes there, and thirty times as much in the heap. Large requests are looked through
+/// for that before any object is made of them.
+public final class RequestDecoder {
+    /// Smaller ones cannot do harm.
+    private static final int LOOKED_THROUGH_BYTES_MIN = 64 * 1024;
+    /// Of the heap, for each message within a request: so all processors can read such requests at the same time.
+    private static final int HEAP_BYTES_PER_MESSAGE = 512;
+
+    private static final int MESSAGES_MIN = 100_000;
+    private static final int DEPTH_MAX = 100;
+
+    private final long messagesMax;
+
+    /// @param heapBytesMax of this process
+    public RequestDecoder(long heapBytesMax) {
+        this.messagesMax = Math.max(MESSAGES_MIN, heapBytesMax / HEAP_BYTES_PER_MESSAGE);
+    }
+
+    /// The same service, whose requests are looked through.
+    public ServerServiceDefinition guarded(ServerServiceDefinition service) {
+        List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
+        for (var method : service.getMethods()) {
+            methods.add(guarded(method));
+        }
+        var descriptor = ServiceDescriptor.newBuilder(
+                        service.getServiceDescriptor().getName())
+                .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
+        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+        var guarded = ServerServiceDefinition.builder(descriptor.build());
+        methods.forEach(guarded::addMethod);
+        return guarded.build();
+    }
+
+    private <Q, R> ServerMethodDefinition<Q, R> guarded(ServerMethodDefinition<Q, R> method) {
+        var descriptor = method.getMethodDescriptor();
+        return descriptor.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema
+                ? ServerMethodDefinition.create(
+                        guarded(descriptor, schema.getMethodDescriptor().getInputType()),
+                        sparing(method.getServerCallHandler()))
+                : method;
+    }
+
+    private <Q, R> MethodDescriptor<Q, R> guarded(MethodDescriptor<Q, R> method, Descriptor request) {
+        var inner = method.getRequestMarshaller();
+        return method.toBuilder(
+                        new Marshaller<Q>() {
+                            @Override
+                            public InputStream stream(Q value) {
+                                return inner.stream(value);
+                            }
+
+                            @Override
+                            public @Nullable Q parse(InputStream stream) {
+                                try {
+                                    return inner.parse(lookedThrough(stream, request));
+                                } catch (StatusRuntimeException e) {
+                                    refuse(e);
+                                    return null;
+                                }
+                            }
+                        },
+                        method.getResponseMarshaller())
+                .build();
+    }
+
+    /// Ends the call that is being served, which takes a moment.
+    private static void refuse(StatusRuntimeException e) {
+        var call = InboundRequest.KEY.get();
+        if (call == null) {
+            throw e;
+        }
+        var why = e.getCause() == null
+                ? e.getStatus().getDescription()
+                : e.getCause().getMessage();
+        call.refuse(ServerProblems.invalidRequest("the request cannot be read: " + why));
+    }
+
+    /// Keeps from the service what could not be read, and that the client had nothing more to say.
+    private static <Q, R> ServerCallHandler<Q, R> sparing(ServerCallHandler<Q, R> service) {
+        return (call, headers) -> new SimpleForwardingServerCallListener<>(service.startCall(call, headers)) {
+            private boolean broken;
+
+            @Override
+            public void onMessage(@Nullable Q message) {
+                if (message == null || broken) {
+                    broken = true;
+                } else {
+                    super.onMessage(message);
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!broken) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private InputStream lookedThrough(InputStream stream, Descriptor type) {
+        try {
+            boolean plain = stream instanceof KnownLength;
+            if (plain && stream.available() < LOOKED_THROUGH_BYTES_MIN) {
+                return stream;
+            }
+            // A compressed one is unpacked here; gRPC bounds what comes out.
+            var bytes = plain && stream.markSupported() ? stream : new ByteArrayInputStream(stream.readAllBytes());
+            bytes.mark(Integer.MAX_VALUE);
+            if (count(CodedInputStream.newInstance(bytes), type, 0, 0) > messagesMax) {
+                throw Status.RESOURCE_EXHAUSTED
+                        .withDescription("it has more than " + messagesMax
+                                + " messages within it, too many for the broker's heap: send less at once")
+                        .asRuntimeException();
+            }
+            bytes.reset();
+            return bytes;
+        } catch (IOException e) {
+            throw Status.INVALID_ARGUMENT.withCause(e).asRuntimeException();
+        }
+    }
+
+    /// Messages within the message, and fields that nobody knows, which are kept too. Counts no further than it has
+    /// to.
+    private long count(CodedInputStream input, Descriptor type, long before, int depth) throws IOException {
+        long found = before;
+        for (int tag = input.readTag(); tag != 0 && found <= messagesMax; tag = input.readTag()) {
+            var field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (field == null) {
+                found++;
+                input.skipField(tag);
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
+                    && depth < DEPTH_MAX) {
+                int outer = input.pushLimit(input.readRawVarint32());
+                found = count(input, field.getMessageType(), found + 1, depth + 1);
+                input.skipRawBytes(Math.max(0, input.getBytesUntilLimit()));
+                input.popLimit(outer);
+            } else {
+                input.skipField(tag);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.network;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package io.weirlog.server.node;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.MetadataClient;
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.server.config.NodeConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A new cluster begins at the newest feature level that all its founders know. One that has topics, or has left the
+/// first level, stays where it is: its operators raise the level once they do not want to go back any more.
+///
+/// @param feed of a controller that has made itself known
+record InitialFeatureLevel(NodeConfig config, MetadataFeed feed, MetadataClient client) {
+    private static final Logger LOG = LoggerFactory.getLogger(InitialFeatureLevel.class);
+    /// For founders that are still starting. One that comes later finds the level that the others agreed on.
+    private static final Duration FOUNDERS_WAIT_MAX = Duration.ofSeconds(3);
+
+    /// Returns once the level is agreed, or cannot be now: the cluster then works at the first one.
+    ///
+    /// @param startsEmpty whether this node had no metadata before
+    void agree(boolean startsEmpty) {
+        boolean founder = config.cluster().controller(config.nodeId()).isPresent();
+        boolean begins = startsEmpty || feed.image().brokers().isEmpty();
+        if (!founder || !begins || !isNew(feed.image())) {
+            return;
+        }
+        awaitFounders();
+        var image = feed.image();
+        int level = image.featureLevelMax();
+        if (!isNew(image) || level <= image.featureLevel()) {
+            return;
+        }
+        try {
+            var reply = client.propose(
+                            new MetadataCommand.FinalizeFeatureLevel(new RequestId(UUID.randomUUID()), level))
+                    .join();
+            if (reply instanceof MetadataReply.Rejected(var _, var message)) {
+                LOG.info("the new cluster does not begin at feature level {}: {}", level, message);
+            }
+        } catch (CompletionException e) {
+            LOG.warn("the new cluster's feature level could not be agreed on: {}", String.valueOf(e.getCause()));
+        }
+    }
+
+    /// A controller also starts empty when its disk was replaced, so only the metadata show that a cluster is new.
+    static boolean isNew(MetadataImage image) {
+        return image.featureLevel() == FeatureRange.FIRST_LEVEL
+                && image.topics().isEmpty();
+    }
+
+    private void awaitFounders() {
+        var complete = new CompletableFuture<Void>();
+        var founders = config.cluster().controllers().stream()
+                .map(NodeConfig.Controller::id)
+                .toList();
+        try (var _ = feed.subscribe(new Founders(founders, complete))) {
+            complete.completeOnTimeout(null, FOUNDERS_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    private record Founders(List<BrokerId> expected, CompletableFuture<Void> complete) implements MetadataListener {
+        @Override
+        public void onSnapshot(MetadataImage image) {
+            if (expected.stream().allMatch(id -> image.controller(id).isPresent())) {
+                complete.complete(null);
+            }
+        }
+
+        @Override
+        public void onEvents(MetadataImage image, List<MetadataEvent> events) {
+            onSnapshot(image);
+        }
+    }
+}

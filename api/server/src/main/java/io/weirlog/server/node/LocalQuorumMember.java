@@ -1,0 +1,57 @@
+package io.weirlog.server.node;
+
+import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.quorum.MetadataQuorum;
+import io.weirlog.replication.core.DiskHealth;
+import io.weirlog.replication.directory.DiskWatch;
+import io.weirlog.server.controller.RemoteFeed;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// What the rest of a node makes of its member of the quorum.
+///
+/// A member whose disk hangs stores no entries and no new term, so it knows neither the newest metadata nor who is
+/// active. The node then acts like one that is no controller: it asks the others who is active, and follows the
+/// metadata from them. So its broker can report the disk, and learns that its partitions are led elsewhere.
+final class LocalQuorumMember implements AutoCloseable {
+    private final MetadataQuorum quorum;
+    private final DiskWatch disk;
+    private Optional<RemoteFeed> substitute = Optional.empty();
+    private boolean closed;
+
+    LocalQuorumMember(MetadataQuorum quorum, DiskWatch disk) {
+        this.quorum = quorum;
+        this.disk = disk;
+    }
+
+    /// An active member stays what it is until another has taken over.
+    QuorumRole role() {
+        var role = quorum.role();
+        return isLate() && !(role instanceof QuorumRole.Active) ? new QuorumRole.NotVoter() : role;
+    }
+
+    private boolean isLate() {
+        return disk.verdict().state() == DiskHealth.State.LATE;
+    }
+
+    /// Starts or stops following other controllers. It goes on while the disk recovers and the member catches up.
+    synchronized void look(Supplier<RemoteFeed> others) {
+        boolean needed = isLate() && !(quorum.role() instanceof QuorumRole.Active);
+        if (needed && substitute.isEmpty() && !closed) {
+            substitute = Optional.of(others.get());
+        } else if (!needed && substitute.isPresent() && !disk.verdict().isFailed()) {
+            stopFollowing();
+        }
+    }
+
+    private void stopFollowing() {
+        substitute.ifPresent(RemoteFeed::stop);
+        substitute = Optional.empty();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        stopFollowing();
+    }
+}

@@ -1,0 +1,127 @@
+package io.weirlog.server.node;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.controller.BootstrapDecision;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.tls.NodeTls;
+import io.weirlog.v1.DescribeQuorumRequest;
+import io.weirlog.v1.DescribeQuorumResponse;
+import io.weirlog.v1.QuorumServiceGrpc;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks the other controllers of `controller.quorum` how this one, which has no metadata, is to begin
+/// ([BootstrapDecision]), and tells them meanwhile that it has none.
+final class QuorumBootstrap {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumBootstrap.class);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+    private final NodeConfig config;
+    private final NodeTls tls;
+    private final Executor executor;
+
+    QuorumBootstrap(NodeConfig config, NodeTls tls, Executor executor) {
+        this.config = config;
+        this.tls = tls;
+        this.executor = executor;
+    }
+
+    /// Waits until that is clear.
+    ///
+    /// @return whether this node forms the quorum with the others; it joins them otherwise
+    boolean awaitForms() throws NodeStartException {
+        var others = new TreeMap<BrokerId, Endpoint>();
+        config.cluster()
+                .controllers()
+                .forEach(one -> others.put(one.id(), new Endpoint(one.host(), one.internalPort())));
+        var decision = new BootstrapDecision(
+                config.nodeId(),
+                others.keySet(),
+                QuorumIdentityCheck.anyPartition(config).map(Path::toString));
+        others.remove(config.nodeId());
+        try (var _ = Node.listen(config, tls, List.of(new NothingYet(config.nodeId())), executor);
+                var connections = new NodeConnections(tls, executor)) {
+            long reportedNanos = System.nanoTime();
+            while (true) {
+                switch (decision.judge(ask(others, connections))) {
+                    case BootstrapDecision.Verdict.Forms() -> {
+                        return true;
+                    }
+                    case BootstrapDecision.Verdict.Joins() -> {
+                        return false;
+                    }
+                    case BootstrapDecision.Verdict.Waits(var why) -> {
+                        if (System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos()) {
+                            reportedNanos = System.nanoTime();
+                            LOG.warn("{}", why);
+                        }
+                    }
+                }
+                TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeStartException("interrupted while waiting for the other controllers", e);
+        }
+    }
+
+    private static Map<BrokerId, DescribeQuorumResponse> ask(
+            Map<BrokerId, Endpoint> others, NodeConnections connections) throws InterruptedException {
+        var calls = new HashMap<BrokerId, ListenableFuture<DescribeQuorumResponse>>();
+        others.forEach((id, address) -> {
+            connections.retryNow(address);
+            calls.put(
+                    id,
+                    QuorumServiceGrpc.newFutureStub(connections.channel(address))
+                            .withDeadlineAfter(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                            .describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
+        });
+        var answers = new HashMap<BrokerId, DescribeQuorumResponse>();
+        for (var call : calls.entrySet()) {
+            try {
+                var answer = call.getValue().get();
+                if (answer.getNodeId() == call.getKey().value()) {
+                    answers.put(call.getKey(), answer);
+                } else {
+                    connections.connectAnew(Objects.requireNonNull(others.get(call.getKey())));
+                }
+            } catch (ExecutionException e) {
+                LOG.debug("controller {} does not answer", call.getKey(), e);
+            }
+        }
+        return answers;
+    }
+
+    /// What a node answers that has no metadata.
+    private static final class NothingYet extends QuorumServiceGrpc.QuorumServiceImplBase {
+        private final BrokerId self;
+
+        NothingYet(BrokerId self) {
+            this.self = self;
+        }
+
+        @Override
+        public void describeQuorum(DescribeQuorumRequest request, StreamObserver<DescribeQuorumResponse> response) {
+            response.onNext(
+                    DescribeQuorumResponse.newBuilder().setNodeId(self.value()).build());
+            response.onCompleted();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.weirlog.server.node;
+
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.node.directory.BrokerDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sees that the metadata which a broker is about to follow are those of its own quorum. Those of another one do
+/// not know the broker, and by them all its partitions would be strays (M3).
+///
+/// @param stopping at 0 once the node stops, which ends the waiting
+record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch stopping) {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumIdentityCheck.class);
+    private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");
+    /// A controller that has just started may not have all of the metadata yet.
+    private static final Duration COMPLETE_MAX = Duration.ofSeconds(10);
+
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+    private static final long LOOK_MILLIS = 50;
+
+    /// Returns once the metadata know this broker, at once if it has no partitions.
+    void await() throws NodeStartException, InterruptedException {
+        var partition = anyPartition(config);
+        if (partition.isEmpty()) {
+            return;
+        }
+        long begunNanos = System.nanoTime();
+        long reportedNanos = begunNanos;
+        while (feed.image().broker(config.nodeId()).isEmpty()) {
+            long now = System.nanoTime();
+            if (feed.image().index() == 0) {
+                begunNanos = now;
+                if (now - reportedNanos >= REPORT_INTERVAL.toNanos()) {
+                    reportedNanos = now;
+                    LOG.warn("waiting for the metadata from the controllers");
+                }
+            } else if (now - begunNanos >= COMPLETE_MAX.toNanos()) {
+                throw new NodeStartException("the metadata do not know broker " + config.nodeId()
+                        + ", but it has partitions (" + partition.get()
+                        + "): they are those of another quorum, or the broker was unregistered. Check"
+                        + " controller.quorum; if it was unregistered, move its partitions away");
+            }
+            if (stopping.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+                throw new NodeStartException("the node stops");
+            }
+        }
+    }
+
+    /// One of the partitions that this node keeps. A directory that cannot be read is out of service, and is passed
+    /// by.
+    static Optional<Path> anyPartition(NodeConfig config) {
+        for (var root : config.logs().directories()) {
+            var partitions = BrokerDirectory.partitionsIn(root);
+            if (Files.isDirectory(partitions)) {
+                try (var content = Files.list(partitions)) {
+                    var found = content.filter(path -> PARTITION
+                                    .matcher(String.valueOf(path.getFileName()))
+                                    .matches())
+                            .findFirst();
+                    if (found.isPresent()) {
+                        return found;
+                    }
+                } catch (IOException e) {
+                    LOG.warn("cannot read {}", partitions, e);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}

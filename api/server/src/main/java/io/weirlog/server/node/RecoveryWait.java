@@ -1,0 +1,59 @@
+package io.weirlog.server.node;
+
+import io.weirlog.server.NodeStartException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// Waits until a broker that starts has opened its partitions: as long as logs are being opened, and nothing has
+/// happened that ends the broker.
+///
+/// @param recovery how far it is
+/// @param failure completed if the broker cannot go on, as when the thread that owns a partition has died: such a
+///     partition never opens
+/// @param stopping at 0 once the node stops
+/// @param nanos a clock that only goes forward
+record RecoveryWait(
+        Supplier<Progress> recovery,
+        CompletableFuture<Throwable> failure,
+        CountDownLatch stopping,
+        LongSupplier nanos) {
+    /// Without a single log opened: a large one that is read whole takes its time.
+    static final Duration STALLED_MAX = Duration.ofHours(6);
+
+    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(2);
+
+    /// @param recovered how many partitions are open
+    /// @param description for a message
+    record Progress(int recovered, String description) {}
+
+    @FunctionalInterface
+    interface Opening {
+        /// False if they are not all open after that time.
+        boolean await(Duration timeout) throws InterruptedException;
+    }
+
+    void await(Opening opening) throws NodeStartException, InterruptedException {
+        int recovered = 0;
+        long progressNanos = nanos.getAsLong();
+        while (!opening.await(LOOK_INTERVAL)) {
+            if (failure.isDone()) {
+                throw new NodeStartException("the broker failed while it opened its partitions: " + failure.join());
+            }
+            if (stopping.getCount() == 0) {
+                throw new NodeStartException("the node stops");
+            }
+            var now = recovery.get();
+            if (now.recovered() != recovered) {
+                recovered = now.recovered();
+                progressNanos = nanos.getAsLong();
+            } else if (nanos.getAsLong() - progressNanos >= STALLED_MAX.toNanos()) {
+                throw new NodeStartException("no partition was recovered for "
+                        + TimeUnit.SECONDS.toHours(STALLED_MAX.toSeconds()) + " hours: " + now.description());
+            }
+        }
+    }
+}

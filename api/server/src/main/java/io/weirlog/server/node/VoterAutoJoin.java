@@ -1,0 +1,47 @@
+package io.weirlog.server.node;
+
+import io.grpc.StatusRuntimeException;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.v1.AddControllerRequest;
+import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has a controller added to the quorum that its own configuration names it in: whoever wrote that wants it to
+/// vote.
+record VoterAutoJoin(NodeConfig config, NodeConnections connections) {
+    private static final Logger LOG = LoggerFactory.getLogger(VoterAutoJoin.class);
+    private static final long ANSWER_SECONDS_MAX = 30;
+
+    /// Asks each of the others until one has done it. To be repeated while this node does not vote.
+    void attempt() {
+        var own = config.cluster().controller(config.nodeId()).orElseThrow();
+        var request = AddControllerRequest.newBuilder()
+                .setNodeId(config.nodeId().value())
+                .setAddress(new Endpoint(own.host(), own.raftPort()).toString())
+                .build();
+        for (var other : config.cluster().controllers()) {
+            if (other.id().equals(config.nodeId())) {
+                continue;
+            }
+            var address = new Endpoint(other.host(), other.internalPort());
+            connections.retryNow(address);
+            try {
+                var added = QuorumServiceGrpc.newBlockingStub(connections.channel(address))
+                        .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                        .addController(request);
+                LOG.info("this node was added to the controllers: {}", added.getVoterNodeIdsList());
+                return;
+            } catch (StatusRuntimeException e) {
+                LOG.info(
+                        "controller {} does not add this one: {}",
+                        other.id(),
+                        Problems.fromThrowable(e).getMessage());
+            }
+        }
+    }
+}

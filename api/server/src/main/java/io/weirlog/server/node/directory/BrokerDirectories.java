@@ -1,0 +1,129 @@
+package io.weirlog.server.node.directory;
+
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.peer.NodeIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// All data directories of a broker. One that cannot be used is left out, for a failed disk must not keep the others'
+/// partitions out of service; one that is another's, or of a newer format, keeps the node from starting.
+public final class BrokerDirectories implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerDirectories.class);
+
+    private final List<BrokerDirectory> opened = new ArrayList<>();
+    private final List<DataDirectory> directories = new ArrayList<>();
+
+    private BrokerDirectories() {}
+
+    /// @param home the node's own folder
+    public static BrokerDirectories open(List<Path> roots, Path home, NodeIdentity owner) throws NodeStartException {
+        var folders = new BrokerDirectories();
+        try {
+            refuseForgotten(roots, home);
+            var known = KnownDirectories.read(home);
+            for (var root : roots) {
+                folders.add(root, owner, known);
+            }
+            folders.refuseCopies();
+            if (folders.opened.isEmpty()) {
+                throw new NodeStartException("none of the data directories can be used: " + folders.problems());
+            }
+            known.write(folders.opened, roots);
+            return folders;
+        } catch (IOException e) {
+            folders.close();
+            throw new NodeStartException("cannot tell which data directories the node had: " + e, e);
+        } catch (NodeStartException e) {
+            folders.close();
+            throw e;
+        }
+    }
+
+    /// Partitions that the node had before `data.dirs` was given would be missed.
+    private static void refuseForgotten(List<Path> roots, Path home) throws NodeStartException {
+        var partitions = BrokerDirectory.partitionsIn(home);
+        if (roots.stream().map(BrokerDirectories::canonical).anyMatch(canonical(home)::equals)
+                || !Files.isDirectory(partitions)) {
+            return;
+        }
+        try (var content = Files.list(partitions)) {
+            if (content.findAny().isPresent()) {
+                throw new NodeStartException(partitions + " holds partitions, but " + home
+                        + " is not in data.dirs: add it, or move the folder 'partitions' to one that is");
+            }
+        } catch (IOException e) {
+            throw new NodeStartException("cannot read " + partitions + ": " + e, e);
+        }
+    }
+
+    private static Path canonical(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    private void add(Path root, NodeIdentity owner, KnownDirectories known) throws NodeStartException {
+        var partitions = BrokerDirectory.partitionsIn(root);
+        try {
+            var missing = known.missing(root);
+            if (missing.isPresent()) {
+                LOG.error("the data directory {} stays out of service: {}", root, missing.get());
+                directories.add(new DataDirectory(partitions, missing));
+                return;
+            }
+            opened.add(BrokerDirectory.open(root, owner));
+            directories.add(DataDirectory.of(partitions));
+        } catch (IOException e) {
+            LOG.error("the data directory {} cannot be used: its partitions stay out of service", root, e);
+            directories.add(new DataDirectory(partitions, Optional.of(e.toString())));
+        }
+    }
+
+    private void refuseCopies() throws NodeStartException {
+        var known = new HashMap<UUID, Path>();
+        for (var folder : opened) {
+            var other = known.putIfAbsent(folder.id(), folder.root());
+            if (other != null) {
+                throw new NodeStartException("the data directories " + other + " and " + folder.root()
+                        + " have the same directory.id: one of them is a copy, which must go");
+            }
+        }
+    }
+
+    private String problems() {
+        return directories.stream()
+                .map(directory -> directory.path() + " (" + directory.problem().orElse("") + ")")
+                .reduce((one, other) -> one + ", " + other)
+                .orElse("");
+    }
+
+    /// As the partitions see them, those that cannot be used included.
+    public List<DataDirectory> directories() {
+        return List.copyOf(directories);
+    }
+
+    /// The ids of those that can be used.
+    public List<UUID> ids() {
+        return opened.stream().map(BrokerDirectory::id).sorted().toList();
+    }
+
+    /// The same by the paths under which the partitions know them.
+    public Map<Path, UUID> idsByPath() {
+        return opened.stream()
+                .collect(Collectors.toMap(folder -> BrokerDirectory.partitionsIn(folder.root()), BrokerDirectory::id));
+    }
+
+    @Override
+    public void close() {
+        opened.forEach(BrokerDirectory::close);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.node.directory;
+
+import org.jspecify.annotations.NullMarked;

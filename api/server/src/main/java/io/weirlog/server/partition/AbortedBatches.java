@@ -1,0 +1,58 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.record.RecordBatch;
+import io.weirlog.v1.AbortedTransaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What readers of committed records leave out of the batches that they were given.
+public final class AbortedBatches {
+    public static final AbortedBatches NONE = new AbortedBatches(List.of());
+
+    private final List<AbortedTransaction> transactions;
+    private final Map<Long, List<AbortedTransaction>> byProducer = new HashMap<>();
+
+    private AbortedBatches(List<AbortedTransaction> transactions) {
+        this.transactions = transactions;
+        transactions.forEach(transaction -> byProducer
+                .computeIfAbsent(transaction.getProducerId(), _ -> new ArrayList<>())
+                .add(transaction));
+    }
+
+    public static AbortedBatches of(List<AbortedTransaction> transactions) {
+        return transactions.isEmpty() ? NONE : new AbortedBatches(transactions);
+    }
+
+    public static AbortedBatches ofLog(List<io.weirlog.log.AbortedTransaction> transactions) {
+        return transactions.isEmpty()
+                ? NONE
+                : of(transactions.stream()
+                        .map(transaction -> AbortedTransaction.newBuilder()
+                                .setProducerId(transaction.producerId())
+                                .setFirstOffset(transaction.firstOffset())
+                                .setLastOffset(transaction.lastOffset())
+                                .build())
+                        .toList());
+    }
+
+    public boolean isEmpty() {
+        return transactions.isEmpty();
+    }
+
+    /// As clients are told.
+    public List<AbortedTransaction> transactions() {
+        return transactions;
+    }
+
+    public boolean has(RecordBatch batch) {
+        if (transactions.isEmpty() || !batch.isTransactional()) {
+            return false;
+        }
+        var offset = batch.baseOffset();
+        return byProducer.getOrDefault(batch.producerId(), List.of()).stream()
+                .anyMatch(
+                        transaction -> transaction.getFirstOffset() <= offset && offset <= transaction.getLastOffset());
+    }
+}

@@ -1,0 +1,69 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.wire.ReceivedPayload;
+import java.util.Optional;
+
+/// An encoded record batch that a client wants appended. Nothing in it has been checked.
+///
+/// @param batch exactly one batch, in memory that may be written to; [BatchAppends] takes it over and closes it
+/// @param expectedBaseOffset if present, append only if the log ends there
+/// @param imported whether the batch keeps the offsets that it had in another log, from `expectedBaseOffset` on
+/// @param deadlineNanos on the clock of [System#nanoTime]: when to answer at the latest
+/// @param peer whose share of the request memory the batch counts for; empty: nobody's
+/// @param transactionalId of the producer, if the batch belongs to a transaction
+/// @param joins whether that makes the partition a part of the transaction; else it must be one already
+/// @param startsAnywhere see [io.weirlog.replication.append.AppendCommand#startsAnywhere]
+public record BatchAppend(
+        TopicPartition id,
+        ReceivedPayload batch,
+        Acks acks,
+        Optional<Offset> expectedBaseOffset,
+        boolean imported,
+        long deadlineNanos,
+        Optional<ClientIdentity> peer,
+        Optional<String> transactionalId,
+        boolean joins,
+        boolean startsAnywhere) {
+
+    /// One whose producer must be known, or begin at sequence 0.
+    public BatchAppend(
+            TopicPartition id,
+            ReceivedPayload batch,
+            Acks acks,
+            Optional<Offset> expectedBaseOffset,
+            boolean imported,
+            long deadlineNanos,
+            Optional<ClientIdentity> peer,
+            Optional<String> transactionalId,
+            boolean joins) {
+        this(id, batch, acks, expectedBaseOffset, imported, deadlineNanos, peer, transactionalId, joins, false);
+    }
+    /// One of a producer that is in no transaction.
+    public BatchAppend(
+            TopicPartition id,
+            ReceivedPayload batch,
+            Acks acks,
+            Optional<Offset> expectedBaseOffset,
+            long deadlineNanos,
+            Optional<ClientIdentity> peer) {
+        this(id, batch, acks, expectedBaseOffset, false, deadlineNanos, peer, Optional.empty(), false);
+    }
+
+    BatchAppend withDeadlineNanos(long newDeadlineNanos) {
+        return new BatchAppend(
+                id,
+                batch,
+                acks,
+                expectedBaseOffset,
+                imported,
+                newDeadlineNanos,
+                peer,
+                transactionalId,
+                joins,
+                startsAnywhere);
+    }
+}

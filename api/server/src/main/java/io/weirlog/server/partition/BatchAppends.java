@@ -1,0 +1,196 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.log.BatchCheckResult;
+import io.weirlog.log.TimestampBounds;
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.partition.BatchChecks.Shortage;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.server.security.Authorizer;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.ReceivedPayload;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The way into partitions for encoded batches, whatever protocol they came in. Thread-safe.
+///
+/// Takes request memory for each batch, checks it against its topic's settings, and hands it to the partition.
+public final class BatchAppends {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchAppends.class);
+
+    private final MetadataFeed metadata;
+    private final TopicSettings settings;
+    private final RequestMemory memory;
+    private final BatchChecks checks;
+    private final LocalAppends local;
+    private final RefusedAppends refused;
+    private final Authorizer guard;
+
+    /// The parts that the appends of all clients share.
+    ///
+    /// @param guard authorizes the producer ids of batches
+    public record Dependencies(
+            RequestMemory memory, DiskReserve disk, RequestMonitor watch, RefusedAppends refused, Authorizer guard) {}
+
+    /// @param transactions asked before a batch begins a transaction in its partition
+    public BatchAppends(
+            MetadataFeed metadata,
+            TopicSettings settings,
+            ReplicaManager partitions,
+            Dependencies surroundings,
+            OpenTransactions transactions) {
+        this.metadata = metadata;
+        this.settings = settings;
+        this.memory = surroundings.memory();
+        this.checks = new BatchChecks(memory);
+        this.local = new LocalAppends(metadata, partitions, surroundings, transactions);
+        this.refused = surroundings.refused();
+        this.guard = surroundings.guard();
+    }
+
+    /// Appends one batch to a partition that this broker leads.
+    ///
+    /// For protocols that cannot tell a client that the broker lacks memory: it would send a refused batch again,
+    /// behind later ones. So each batch takes its memory, even if there is too little. The caller begins no append
+    /// while the memory is full, so that the excess is at most one request for each of its threads, and what
+    /// unpacking a usual batch takes.
+    ///
+    /// @param outcomes told exactly once, on any thread, possibly before this returns: it must not block
+    public void append(BatchAppend append, Consumer<BatchOutcome> outcomes) {
+        var foreign = foreignProducer(
+                append.peer(), append.batch(), append.transactionalId().isPresent());
+        if (foreign.isPresent()) {
+            append.batch().close();
+            outcomes.accept(new BatchOutcome.Refused(new BatchRefusal.InvalidBatch(new BatchCheckResult.Invalid(
+                    BatchCheckResult.Reason.WRONG_PRODUCER, foreign.get().getMessage(), List.of()))));
+            return;
+        }
+        memory.take(append.peer(), append.batch().length());
+        switch (checkOrRelease(append, Shortage.EXCEED)) {
+            case Admission.Refused(var refusal) -> outcomes.accept(new BatchOutcome.Refused(refusal));
+            case Admission.Admitted(var batch) ->
+                local.append(batch, append.batch(), outcome -> {
+                    batch.memory().release();
+                    outcomes.accept(outcome);
+                });
+        }
+    }
+
+    /// The refusal of a batch whose producer id has another owner. A batch without a header is refused later.
+    public Optional<Problem> foreignProducer(
+            Optional<ClientIdentity> peer, ReceivedPayload batch, boolean inTransaction) {
+        return guard.isOn() && batch.length() >= BatchFormat.HEADER_BYTES
+                ? foreignProducer(peer, RecordBatch.of(batch.buffer()).producerId(), inTransaction)
+                : Optional.empty();
+    }
+
+    /// @param peer empty if another broker has judged the append
+    public Optional<Problem> foreignProducer(Optional<ClientIdentity> peer, long producerId, boolean inTransaction) {
+        return peer.flatMap(client -> guard.producerRefusal(client, producerId, inTransaction));
+    }
+
+    /// The same for the `producer.client_id` of plain records.
+    public Optional<Problem> foreignName(Optional<ClientIdentity> peer, String name) {
+        return peer.flatMap(client -> guard.producerNameRefusal(client, name));
+    }
+
+    /// Whether a batch may go to its partition's leader.
+    public sealed interface Admission {
+        record Admitted(CheckedBatch batch) implements Admission {}
+
+        /// The batch is closed.
+        record Refused(BatchRefusal refusal) implements Admission {}
+    }
+
+    /// Takes memory for a batch and checks it. Without memory it is refused.
+    public Admission admit(BatchAppend append) {
+        var full = takeMemory(append.peer(), append.batch().length());
+        if (full.isPresent()) {
+            append.batch().close();
+            refused.note(append.id(), new BatchOutcome.Refused(full.get()));
+            return new Admission.Refused(full.get());
+        }
+        return checkOrRelease(append, Shortage.REFUSE);
+    }
+
+    private Admission checkOrRelease(BatchAppend append, Shortage shortage) {
+        var bytes = append.batch().length();
+        var admission = checkOrRefuse(append, new MemoryShare(memory, append.peer(), bytes, 1), shortage);
+        if (admission instanceof Admission.Refused(var refusal)) {
+            refused.note(append.id(), new BatchOutcome.Refused(refusal));
+            append.batch().close();
+            memory.release(append.peer(), bytes);
+        }
+        return admission;
+    }
+
+    /// @return what keeps it from being taken
+    public Optional<BatchRefusal.NoMemory> takeMemory(Optional<ClientIdentity> peer, long bytes) {
+        return switch (memory.tryAcquire(peer, bytes)) {
+            case TAKEN -> Optional.empty();
+            case NODE_FULL -> Optional.of(new BatchRefusal.NodeMemoryFull());
+            case ADDRESS_FULL -> Optional.of(new BatchRefusal.AddressMemoryFull());
+        };
+    }
+
+    /// A fault is a refusal, too: the batch's memory would be lost for good.
+    private Admission checkOrRefuse(BatchAppend append, MemoryShare share, Shortage shortage) {
+        try {
+            var image = metadata.image();
+            return image.topic(append.id().topicId())
+                    .filter(topic -> topic.partition(append.id().partition()).isPresent())
+                    .map(topic -> InternalTopics.isInternal(topic.name(), image.featureLevel())
+                            ? new Admission.Refused(new BatchRefusal.InternalTopic())
+                            : check(append, topic, share, shortage))
+                    .orElseGet(() -> new Admission.Refused(new BatchRefusal.UnknownPartition()));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("an append to {} could not be prepared", append.id(), e);
+            return new Admission.Refused(new BatchRefusal.Failed());
+        }
+    }
+
+    private Admission check(BatchAppend append, TopicImage topic, MemoryShare share, Shortage shortage) {
+        var config = settings.of(topic).logConfig();
+        var bounds = append.imported()
+                ? TimestampBounds.NONE
+                : TimestampBounds.of(config, ReplicationClock.SYSTEM.wallMillis());
+        var limits = append.imported() ? config.importLimits() : config.batchLimits();
+        var bytes = append.batch().buffer();
+        var verdict = checks.check(append.peer(), bytes, limits, bounds, shortage);
+        if (verdict.isEmpty()) {
+            return new Admission.Refused(new BatchRefusal.NodeMemoryFull());
+        }
+        return switch (verdict.get()) {
+            case BatchCheckResult.Invalid invalid -> new Admission.Refused(new BatchRefusal.InvalidBatch(invalid));
+            case BatchCheckResult.Valid valid -> {
+                var header = RecordBatch.of(bytes);
+                if (header.isTransactional() != append.transactionalId().isPresent()) {
+                    yield new Admission.Refused(new BatchRefusal.Transactional());
+                }
+                if (header.maxTimestamp() != valid.maxTimestampMillis()) {
+                    RecordBatch.stampMaxTimestamp(bytes, bytes.position(), valid.maxTimestampMillis());
+                }
+                yield new Admission.Admitted(new CheckedBatch(append, topic.name(), valid.offsetCount(), share));
+            }
+        };
+    }
+
+    /// Into this broker's partitions, for batches that have been checked.
+    public LocalAppends local() {
+        return local;
+    }
+
+    public RequestMemory memory() {
+        return memory;
+    }
+}

@@ -1,0 +1,112 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.log.BatchCheckResult;
+import io.weirlog.log.BatchLimits;
+import io.weirlog.log.BatchValidator;
+import io.weirlog.log.TimestampBounds;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Checks batches that clients have encoded. A compressed one is unpacked for that, perhaps to a thousand times its
+/// size, and takes request memory meanwhile. Thread-safe.
+///
+/// How large it becomes is known only when it is unpacked. So it is tried with what most batches need, and again
+/// with more if it is larger.
+final class BatchChecks {
+    private static final int RATIO = 8;
+    private static final int UNPACKED_BYTES_MIN = 1 << 20;
+
+    private final RequestMemory memory;
+    /// One batch at a time needs no room: it may be larger, unpacked, than all of the memory for requests.
+    private final AtomicBoolean exempt = new AtomicBoolean();
+
+    /// What becomes of a batch that there is no room to unpack.
+    enum Shortage {
+        REFUSE,
+        /// What most batches need is taken all the same; one that needs more is refused.
+        EXCEED
+    }
+
+    BatchChecks(RequestMemory memory) {
+        this.memory = memory;
+    }
+
+    /// @param peer for whom the batch takes memory
+    /// @return empty if there is not enough memory for now
+    Optional<BatchCheckResult> check(
+            Optional<ClientIdentity> peer,
+            ByteBuffer batch,
+            BatchLimits limits,
+            TimestampBounds bounds,
+            Shortage shortage) {
+        if (!isCompressed(batch)) {
+            return Optional.of(BatchValidator.validate(batch, limits, bounds));
+        }
+        var usualBytes = Math.max(UNPACKED_BYTES_MIN, (long) batch.remaining() * RATIO);
+        var exceedingMax = shortage == Shortage.EXCEED ? usualBytes : 0;
+        for (var bytes = usualBytes; bytes < limits.decompressedBytesMax(); bytes *= RATIO) {
+            var verdict = unpack(peer, batch, limits.unpackedTo((int) bytes), bounds, exceedingMax);
+            if (verdict.isEmpty() || !isTooLarge(verdict.get())) {
+                return verdict;
+            }
+        }
+        return unpack(peer, batch, limits, bounds, exceedingMax);
+    }
+
+    private static boolean isCompressed(ByteBuffer batch) {
+        return batch.remaining() >= BatchFormat.HEADER_BYTES
+                && RecordBatch.of(batch).compressionId() != Compression.NONE.id();
+    }
+
+    private static boolean isTooLarge(BatchCheckResult verdict) {
+        return verdict instanceof BatchCheckResult.Invalid invalid
+                && invalid.reason() == BatchCheckResult.Reason.DECOMPRESSED_TOO_LARGE;
+    }
+
+    /// @param exceedingMax up to which size the room is taken even if it is not there, in bytes
+    private Optional<BatchCheckResult> unpack(
+            Optional<ClientIdentity> peer,
+            ByteBuffer batch,
+            BatchLimits limits,
+            TimestampBounds bounds,
+            long exceedingMax) {
+        long bytes = limits.decompressedBytesMax();
+        if (takeRoom(peer, bytes, bytes <= exceedingMax)) {
+            try {
+                return validated(batch, limits, bounds);
+            } finally {
+                memory.release(peer, bytes);
+            }
+        }
+        if (!exempt.compareAndSet(false, true)) {
+            return Optional.empty();
+        }
+        try {
+            return validated(batch, limits, bounds);
+        } finally {
+            exempt.set(false);
+        }
+    }
+
+    private boolean takeRoom(Optional<ClientIdentity> peer, long bytes, boolean mayExceed) {
+        if (mayExceed) {
+            memory.take(peer, bytes);
+            return true;
+        }
+        return memory.tryAcquire(peer, bytes) == RequestMemory.Room.TAKEN;
+    }
+
+    private static Optional<BatchCheckResult> validated(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
+        try {
+            return Optional.of(BatchValidator.validate(batch, limits, bounds));
+        } catch (OutOfMemoryError e) {
+            return Optional.empty(); // A small heap may have no place for it at the moment.
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.partition.PartitionAssignment;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Follows the metadata: hosts the partitions that they give to this broker and lets go of those that they take.
+public final class BrokerMetadataPublisher implements MetadataListener {
+    private static final long NOTHING_YET = -1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerMetadataPublisher.class);
+
+    private final BrokerId self;
+    private final ReplicaManager partitions;
+    private final TopicSettings settings;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition applied = lock.newCondition();
+    /// Used by the feed's thread only.
+    private boolean strayChecked;
+
+    /// Replicas that may not join in-sync sets, and the image of the last assignments. Guarded by this object, whose
+    /// monitor also keeps assignments in order.
+    private Map<BrokerId, Set<TopicPartition>> barred = Map.of();
+
+    private MetadataImage assigned = MetadataImage.EMPTY;
+    /// The metadata index up to which partitions were handed on; −1 before the first snapshot. Guarded by `lock`.
+    private long appliedIndex = NOTHING_YET;
+
+    /// @param producerExpiration `producer.id.expiration.ms`
+    public BrokerMetadataPublisher(BrokerId self, ReplicaManager partitions, Duration producerExpiration) {
+        this(self, partitions, new TopicSettings(producerExpiration));
+    }
+
+    public BrokerMetadataPublisher(BrokerId self, ReplicaManager partitions, TopicSettings settings) {
+        this.self = self;
+        this.partitions = partitions;
+        this.settings = settings;
+    }
+
+    @Override
+    public synchronized void onSnapshot(MetadataImage image) {
+        assigned = image;
+        if (!strayChecked) {
+            partitions.deleteLeftOver(image.deletedTopics());
+            quarantineStrays(image);
+            strayChecked = true;
+        }
+        letGo(image);
+        image.topics().forEach(topic -> assign(image, topic));
+        applied(image.index());
+    }
+
+    @Override
+    public synchronized void onEvents(MetadataImage image, List<MetadataEvent> events) {
+        assigned = image;
+        for (var event : events) {
+            switch (event) {
+                case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());
+                case MetadataEvent.TopicDeleted deleted -> delete(deleted.id());
+                case MetadataEvent.PartitionChanged changed ->
+                    image.topic(changed.topicId())
+                            .ifPresent(topic ->
+                                    assign(image, topic, changed.partition().partition()));
+                case MetadataEvent.ProducerIdsAllocated(var next) ->
+                    LOG.debug("producer ids are given out up to {}", next);
+                case MetadataEvent.BrokerChanged(var broker) -> standingChanged(image, broker.id());
+                case MetadataEvent.GenerationsChanged(var broker, var generations) ->
+                    LOG.debug("the directories of broker {} have the generations {}", broker, generations);
+                case MetadataEvent.BrokerUnregistered(var id) -> LOG.debug("broker {} unregistered", id);
+                case MetadataEvent.BrokerRegistered(var broker) -> standingChanged(image, broker.id());
+                case MetadataEvent.PartitionsCreated created -> assign(image, created.topicId());
+                case MetadataEvent.TopicConfigsChanged changed -> assign(image, changed.topicId());
+                case MetadataEvent.ControllerRegistered(var controller) ->
+                    LOG.debug("controller {} registered", controller.id());
+                case MetadataEvent.ControllerUnregistered(var id) -> LOG.debug("controller {} unregistered", id);
+                case MetadataEvent.FeatureLevelFinalized(var level) ->
+                    LOG.info("the cluster works at feature level {} now", level);
+                case MetadataEvent.AccessChanged _ -> LOG.debug("users, tokens, rules or quotas changed");
+            }
+        }
+        applied(image.index());
+    }
+
+    /// The events between the last image and a snapshot are not told: whatever the snapshot does not give to this
+    /// broker was taken from it.
+    private void letGo(MetadataImage image) {
+        var hosted = partitions.ids();
+        var deleted = image.deletedTopics();
+        hosted.stream()
+                .map(TopicPartition::topicId)
+                .distinct()
+                .filter(topic -> image.topic(topic).isEmpty())
+                .forEach(topic -> {
+                    if (deleted.contains(topic)) {
+                        delete(topic);
+                    } else {
+                        setAside(topic);
+                    }
+                });
+        hosted.stream()
+                .filter(id -> image.partition(id)
+                        .filter(partition -> !partition.replicas().contains(self))
+                        .isPresent())
+                .forEach(partitions::delete);
+    }
+
+    private void applied(long index) {
+        lock.lock();
+        try {
+            appliedIndex = index;
+            applied.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void quarantineStrays(MetadataImage image) {
+        var expected = image.topics().stream()
+                .flatMap(topic -> hosted(topic).stream().map(partition -> topic.name() + "-" + partition.partition()))
+                .collect(Collectors.toSet());
+        partitions.quarantineUnexpected(expected);
+    }
+
+    /// The topic may be gone already: its deletion is among the events then.
+    private void assign(MetadataImage image, TopicId topic) {
+        image.topic(topic).ifPresent(found -> assign(image, found));
+    }
+
+    private void assign(MetadataImage image, TopicImage topic) {
+        hosted(topic).forEach(partition -> partitions.assign(assignment(image, topic, partition)));
+    }
+
+    /// A partition that was moved away from here is not kept.
+    private void assign(MetadataImage image, TopicImage topic, int number) {
+        var partition = topic.partitions().get(number);
+        if (partition.replicas().contains(self)) {
+            partitions.assign(assignment(image, topic, partition));
+        } else {
+            partitions.delete(new TopicPartition(topic.id(), number));
+        }
+    }
+
+    /// Keeps these replicas, and no others, from joining the in-sync sets of the partitions that this broker leads.
+    public synchronized void bar(Map<BrokerId, Set<TopicPartition>> replicas) {
+        var before = barred;
+        barred = replicas;
+        var brokers = new TreeSet<>(before.keySet());
+        brokers.addAll(replicas.keySet());
+        brokers.stream()
+                .filter(broker -> !Objects.equals(before.get(broker), replicas.get(broker)))
+                .forEach(broker -> standingChanged(assigned, broker));
+    }
+
+    /// Leaders have to know who of their followers may join the in-sync set, and in which life.
+    private void standingChanged(MetadataImage image, BrokerId broker) {
+        if (broker.equals(self)) {
+            return;
+        }
+        for (var topic : image.topics()) {
+            for (var partition : topic.partitions()) {
+                if (partition.leader().equals(Optional.of(self))
+                        && partition.replicas().contains(broker)) {
+                    partitions.assign(assignment(image, topic, partition));
+                }
+            }
+        }
+    }
+
+    private void setAside(TopicId id) {
+        settings.forget(id);
+        partitions.setAside(id);
+    }
+
+    private List<PartitionImage> hosted(TopicImage topic) {
+        return topic.partitions().stream()
+                .filter(partition -> partition.replicas().contains(self))
+                .toList();
+    }
+
+    private PartitionAssignment assignment(MetadataImage image, TopicImage topic, PartitionImage partition) {
+        var topicSettings = settings.of(topic);
+        var standings = new HashMap<BrokerId, PartitionMetadata.Standing>();
+        var id = new TopicPartition(topic.id(), partition.partition());
+        for (var replica : partition.replicas()) {
+            boolean isBarred = !replica.equals(self)
+                    && barred.getOrDefault(replica, Set.of()).contains(id);
+            image.broker(replica)
+                    .ifPresent(broker -> standings.put(
+                            replica,
+                            new PartitionMetadata.Standing(
+                                    broker.epoch(), !broker.fenced() && !broker.draining() && !isBarred)));
+        }
+        return new PartitionAssignment(
+                id,
+                topic.name(),
+                partition.leader(),
+                new PartitionMetadata(
+                        partition.leaderEpoch(),
+                        partition.partitionEpoch(),
+                        partition.replicas(),
+                        partition.inSyncReplicas(),
+                        Math.min(
+                                topicSettings.minInSyncReplicas(),
+                                partition.settledReplicas().size()),
+                        standings),
+                Set.copyOf(partition.addingReplicas()),
+                new PartitionAssignment.Elections(
+                        Set.copyOf(partition.eligibleLeaderReplicas()),
+                        topicSettings.uncleanElection(),
+                        partition.cleanSince()),
+                topicSettings.logConfig());
+    }
+
+    private void delete(TopicId topic) {
+        settings.forget(topic);
+        partitions.deleteTopic(topic);
+    }
+
+    /// Waits until this broker has followed the metadata up to `metadataIndex`, and its own partitions of these topics
+    /// are open in their roles, or have failed to.
+    ///
+    /// @return false if the time was not enough
+    public boolean awaitOpen(Collection<TopicImage> topics, long metadataIndex, Duration timeout)
+            throws InterruptedException {
+        var nanosLeft = timeout.toNanos();
+        lock.lock();
+        try {
+            while (appliedIndex < metadataIndex) {
+                if (nanosLeft <= 0) {
+                    return false;
+                }
+                nanosLeft = applied.awaitNanos(nanosLeft);
+            }
+        } finally {
+            lock.unlock();
+        }
+        var ids = topics.stream()
+                .flatMap(topic ->
+                        hosted(topic).stream().map(partition -> new TopicPartition(topic.id(), partition.partition())))
+                .toList();
+        return partitions.awaitOpen(ids, TimeUnit.NANOSECONDS.toMillis(nanosLeft));
+    }
+
+    /// The metadata index up to which partitions were handed their roles; 0 before the first snapshot.
+    public long appliedIndex() {
+        lock.lock();
+        try {
+            return Math.max(0, appliedIndex);
+        } finally {
+            lock.unlock();
+        }
+    }
+}

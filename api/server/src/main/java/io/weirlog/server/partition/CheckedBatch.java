@@ -1,0 +1,13 @@
+package io.weirlog.server.partition;
+
+/// A batch that may enter the log, on its way to the leader of its partition, wherever that is.
+///
+/// @param append its batch is owned by whoever has this in hand
+/// @param topic the topic's name
+/// @param offsetCount how many offsets it takes
+/// @param memory to be given back once the append is answered
+public record CheckedBatch(BatchAppend append, String topic, int offsetCount, MemoryShare memory) {
+    public CheckedBatch withDeadlineNanos(long deadlineNanos) {
+        return new CheckedBatch(append.withDeadlineNanos(deadlineNanos), topic, offsetCount, memory);
+    }
+}

@@ -1,0 +1,130 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.AppendCommand;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.wire.ReceivedPayload;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Appends to the partitions that this broker leads; the others are refused.
+public final class LocalAppends {
+    private static final AppendResult NOT_LEADER =
+            new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(0)));
+
+    private final MetadataFeed metadata;
+    private final ReplicaManager partitions;
+    private final LeadershipCheck leading;
+    private final DiskReserve disk;
+    private final RequestMonitor watch;
+    private final OpenTransactions transactions;
+    private final RefusedAppends refused;
+    private final boolean exclusiveTransactions;
+
+    LocalAppends(
+            MetadataFeed metadata,
+            ReplicaManager partitions,
+            BatchAppends.Dependencies surroundings,
+            OpenTransactions transactions) {
+        this.metadata = metadata;
+        this.partitions = partitions;
+        this.leading = new LeadershipCheck(partitions);
+        this.disk = surroundings.disk();
+        this.watch = surroundings.watch();
+        this.transactions = transactions;
+        this.refused = surroundings.refused();
+        this.exclusiveTransactions = surroundings.guard().enforces();
+    }
+
+    /// @param bytes the append's, or another owner of the same: closed as soon as they are not needed any more
+    public void append(CheckedBatch batch, ReceivedPayload bytes, Consumer<BatchOutcome> outcomes) {
+        var append = batch.append();
+        var id = append.id();
+        if (disk.anyIsFull() && isOnFullDisk(id)) {
+            bytes.close();
+            var full = new BatchOutcome.Refused(new BatchRefusal.DiskFull(disk.reserveBytes()));
+            refused.note(id, full);
+            outcomes.accept(full);
+            return;
+        }
+        long length = bytes.length();
+        partitions.append(
+                id,
+                new AppendCommand(
+                        bytes,
+                        batch.offsetCount(),
+                        append.acks(),
+                        append.expectedBaseOffset(),
+                        Optional.empty(),
+                        append.imported(),
+                        append.deadlineNanos(),
+                        watch.append(batch.topic(), id, append.peer(), result -> {
+                            if (result instanceof AppendResult.Appended) {
+                                partitions.traffic().written(id.topicId(), batch.offsetCount(), length);
+                            }
+                            tell(id, result, outcomes);
+                        }),
+                        TransactionGate.of(append, transactions, exclusiveTransactions),
+                        append.startsAnywhere()));
+    }
+
+    private boolean isOnFullDisk(TopicPartition id) {
+        // One that this broker does not lead is refused for that.
+        return partitions.view(id).orElse(null) instanceof PartitionView.Leading view
+                && disk.isFull(view.log().directory());
+    }
+
+    /// On the partition's owner thread, in the role that judged.
+    private void tell(TopicPartition id, AppendResult result, Consumer<BatchOutcome> outcomes) {
+        if (result instanceof AppendResult.NotAppended(var refusal) && judgesLog(refusal)) {
+            var _ = stillLeads(id).thenAccept(leads -> outcomes.accept(outcome(id, leads ? result : NOT_LEADER)));
+        } else {
+            outcomes.accept(outcome(id, result));
+        }
+    }
+
+    private CompletableFuture<Boolean> stillLeads(TopicPartition id) {
+        return partitions.view(id).orElse(null) instanceof PartitionView.Leading judge
+                ? leading.in(id, judge.epoch())
+                : CompletableFuture.completedFuture(false);
+    }
+
+    /// A partition that was deleted has no leader any more, and will have none.
+    private BatchOutcome outcome(TopicPartition id, AppendResult result) {
+        if (result instanceof AppendResult.NotAppended(AppendRefusal.NotLeader _)
+                && metadata.image().partition(id).isEmpty()) {
+            return new BatchOutcome.Refused(new BatchRefusal.UnknownPartition());
+        }
+        var decided = new BatchOutcome.Decided(result);
+        refused.note(id, decided);
+        return decided;
+    }
+
+    /// Whether it is said of the log as this broker knows it: true if it still leads.
+    private static boolean judgesLog(AppendRefusal refusal) {
+        return switch (refusal) {
+            case AppendRefusal.UnexpectedOffset _,
+                    AppendRefusal.OutOfOrderSequence _,
+                    AppendRefusal.UnknownProducer _,
+                    AppendRefusal.ProducerFenced _,
+                    AppendRefusal.OutsideTransaction _ -> true;
+            case AppendRefusal.NotLeader _,
+                    AppendRefusal.Importing _,
+                    AppendRefusal.NotImporting _,
+                    AppendRefusal.TransactionNotOpen _,
+                    AppendRefusal.TransactionUnconfirmed _,
+                    AppendRefusal.NotEnoughReplicas _,
+                    AppendRefusal.Overloaded _,
+                    AppendRefusal.TimedOut _,
+                    AppendRefusal.StorageFailed _,
+                    AppendRefusal.ShuttingDown _ -> false;
+        };
+    }
+}

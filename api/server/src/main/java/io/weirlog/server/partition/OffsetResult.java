@@ -1,0 +1,19 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import java.util.OptionalLong;
+
+/// What the search for an offset came to.
+public sealed interface OffsetResult {
+    /// @param timestampMillis of the record, where it was found by its time
+    /// @param epoch the one that was found for [OffsetQuery.EndOfEpoch]; else that of the partition's leader
+    record Found(Offset offset, OptionalLong timestampMillis, LeaderEpoch epoch) implements OffsetResult {}
+
+    /// No record is as late as the time, or there is none with a time.
+    ///
+    /// @param end one past the last record that was looked at
+    record TooLate(Offset end, LeaderEpoch epoch) implements OffsetResult {}
+
+    record Refused(ReadRefusal refusal) implements OffsetResult {}
+}

@@ -1,0 +1,90 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.ReadResult;
+import io.weirlog.log.TimestampAndOffset;
+import io.weirlog.replication.partition.PartitionView;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Looks for offsets in a partition that this broker leads.
+final class OffsetSearch {
+    private final PartitionView.Leading view;
+    private final Offset end;
+
+    OffsetSearch(PartitionView.Leading view, IsolationLevel isolation) {
+        this.view = view;
+        this.end = switch (isolation) {
+            case READ_UNCOMMITTED -> view.highWatermark();
+            case READ_COMMITTED -> view.log().lastStableOffset(view.highWatermark());
+        };
+    }
+
+    ProvisionalResult<OffsetResult> find(OffsetQuery query) throws IOException {
+        var log = view.log();
+        var epoch = view.epoch();
+        return switch (query) {
+            case OffsetQuery.Earliest() ->
+                ProvisionalResult.surely(found(log.logStartOffset(), epochAt(log.logStartOffset())));
+            case OffsetQuery.At(var offset) -> given(offset);
+            // They would tell a watermark that may be earlier than what a former leader told.
+            case OffsetQuery.Latest _, OffsetQuery.AtTime _, OffsetQuery.LatestTime _
+            when !view.knowsItsEnd() -> ProvisionalResult.surely(new OffsetResult.Refused(new ReadRefusal.Loading()));
+            case OffsetQuery.Latest() -> ProvisionalResult.in(epoch, found(end));
+            case OffsetQuery.AtTime(var millis) ->
+                ProvisionalResult.in(epoch, record(log.findByTimestamp(millis, end)));
+            case OffsetQuery.LatestTime() -> ProvisionalResult.in(epoch, record(log.findLatest(end)));
+            case OffsetQuery.EndOfEpoch(var asked) -> {
+                var known = log.endOffsetForEpoch(asked);
+                yield ProvisionalResult.in(epoch, found(withGap(view, known.endOffset()), known.epoch()));
+            }
+        };
+    }
+
+    /// The end of an epoch, and of what compaction has left empty behind it: a replica that copied such a log takes
+    /// the gap for a part of the next epoch. Readers beyond it have lost nothing, for the first batch of each epoch
+    /// stays.
+    static Offset withGap(PartitionView.Leading view, Offset epochEnd) throws IOException {
+        var log = view.log();
+        if (!log.config().wasCompacted()) {
+            return epochEnd;
+        }
+        return switch (log.read(epochEnd, 1, log.logEndOffset())) {
+            case ReadResult.Slice(var slice) -> {
+                try (slice) {
+                    yield slice.isEmpty() ? epochEnd : slice.baseOffset();
+                }
+            }
+            case ReadResult.OutOfRange _ -> epochEnd;
+        };
+    }
+
+    private ProvisionalResult<OffsetResult> given(long offset) {
+        var start = view.log().logStartOffset();
+        return offset < start.value() || offset > view.comingEnd().value()
+                ? ProvisionalResult.in(
+                        view.epoch(), new OffsetResult.Refused(new ReadRefusal.OutOfRange(start, view.comingEnd())))
+                : ProvisionalResult.surely(found(new Offset(offset)));
+    }
+
+    private OffsetResult record(Optional<TimestampAndOffset> found) {
+        return found.<OffsetResult>map(place -> new OffsetResult.Found(
+                        place.offset(), OptionalLong.of(place.timestampMillis()), epochAt(place.offset())))
+                .orElseGet(() -> new OffsetResult.TooLate(end, view.epoch()));
+    }
+
+    /// The epoch that wrote the record. Tools commit it with the offset, and consumers compare it with later ones.
+    private LeaderEpoch epochAt(Offset offset) {
+        return view.log().epochAt(offset).orElse(view.epoch());
+    }
+
+    private OffsetResult found(Offset offset) {
+        return found(offset, view.epoch());
+    }
+
+    private static OffsetResult found(Offset offset, LeaderEpoch epoch) {
+        return new OffsetResult.Found(offset, OptionalLong.empty(), epoch);
+    }
+}

@@ -1,0 +1,44 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.AbortedTransaction;
+import io.weirlog.log.LogSlice;
+import java.util.List;
+
+/// What a read of a partition came to.
+public sealed interface PartitionReadResult {
+    /// @param slice whole batches, possibly none; the first may begin before the offset that was asked for. The
+    ///     receiver closes it
+    /// @param highWatermark the one that bounded the read: a reader who has everything waits until it rises
+    ///     ([io.weirlog.replication.ReplicaManager#watch])
+    /// @param toldWatermark the one to tell clients: that of a new leader lags for a moment, and must not seem to
+    ///     go back (KIP-207)
+    /// @param lastStableOffset what is before it is decided; never after `highWatermark`
+    /// @param leaderEpoch the partition's, as this broker knows it
+    /// @param aborted for readers of committed records: the aborted transactions that have something in the slice
+    record Data(
+            LogSlice slice,
+            Offset logStartOffset,
+            Offset highWatermark,
+            Offset toldWatermark,
+            Offset lastStableOffset,
+            LeaderEpoch leaderEpoch,
+            List<AbortedTransaction> aborted)
+            implements PartitionReadResult {
+        /// The last stable offset to tell clients: as [#toldWatermark], unless a transaction is open.
+        public Offset toldStableOffset() {
+            return lastStableOffset.isBefore(highWatermark) ? lastStableOffset : toldWatermark;
+        }
+
+        /// Where everything ends that a reader may have.
+        public Offset toldEnd(IsolationLevel isolation) {
+            return switch (isolation) {
+                case READ_UNCOMMITTED -> toldWatermark;
+                case READ_COMMITTED -> toldStableOffset();
+            };
+        }
+    }
+
+    record Refused(ReadRefusal refusal) implements PartitionReadResult {}
+}

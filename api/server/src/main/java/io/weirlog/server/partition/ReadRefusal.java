@@ -1,0 +1,39 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+
+/// Why a partition cannot be read here, or not so.
+public sealed interface ReadRefusal {
+    /// This broker does not lead the partition, or not any more; nor may it serve the read as a follower. The metadata
+    /// say who leads.
+    record NotLeader() implements ReadRefusal {}
+
+    /// This broker opens the partition's log, or has begun to lead and does not know its end yet: ready in a moment.
+    record Loading() implements ReadRefusal {}
+
+    /// The log has the offsets from `start` up to, not including, `end`; a reader may also begin at `end`.
+    record OutOfRange(Offset start, Offset end) implements ReadRefusal {}
+
+    /// The reader has read what is not in the log any more: of its past, only what is before `endOffset` remains.
+    ///
+    /// @param epoch the last one that both know
+    record Truncated(LeaderEpoch epoch, Offset endOffset) implements ReadRefusal {}
+
+    /// The reader names a leader epoch that the partition has not had yet.
+    ///
+    /// @param current the latest
+    record UnknownEpoch(LeaderEpoch current) implements ReadRefusal {}
+
+    /// The log's files did not give what was asked for.
+    sealed interface Unreadable extends ReadRefusal {}
+
+    /// A bound of the broker is reached: `limit` names it.
+    record Overloaded(String limit) implements Unreadable {}
+
+    /// The log holds something other than what was written; the broker's log says where.
+    record Corrupt() implements Unreadable {}
+
+    /// The log cannot be read; the broker's log says why.
+    record StorageFailed(String message) implements Unreadable {}
+}

@@ -1,0 +1,90 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.log.CompactionConfig;
+import io.weirlog.log.LogConfig;
+import io.weirlog.metadata.core.EffectiveConfigs;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.Compression;
+import io.weirlog.record.TimestampType;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Topics' configs in the form that the data path uses, parsed once for each change.
+public final class TopicSettings {
+    private final Map<TopicId, Parsed> byTopic = new ConcurrentHashMap<>();
+    private final Duration producerExpiration;
+
+    /// @param compression what plain records are compressed with; empty: as the writer likes
+    /// @param minInSyncReplicas `min.insync.replicas`
+    /// @param uncleanElection `unclean.leader.election.enable`
+    public record Settings(
+            LogConfig logConfig, Optional<Compression> compression, int minInSyncReplicas, boolean uncleanElection) {}
+
+    /// @param producerExpiration `producer.id.expiration.ms`, which is the node's and not a topic's
+    public TopicSettings(Duration producerExpiration) {
+        this.producerExpiration = producerExpiration;
+    }
+
+    private record Parsed(Map<String, String> configs, Settings settings) {}
+
+    public Settings of(TopicImage topic) {
+        var parsed = byTopic.get(topic.id());
+        // Cheap: an image keeps the very same map until the configs change.
+        if (parsed == null || !parsed.configs.equals(topic.configs())) {
+            parsed = new Parsed(topic.configs(), parse(topic));
+            byTopic.put(topic.id(), parsed);
+        }
+        return parsed.settings;
+    }
+
+    private Settings parse(TopicImage topic) {
+        var effective = TopicConfigs.effective(topic.configs());
+        // "producer" leaves the choice to the writer.
+        return new Settings(
+                logConfig(effective),
+                Compression.fromName(effective.text(TopicConfigs.COMPRESSION_TYPE)),
+                effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
+                effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
+    }
+
+    private LogConfig logConfig(EffectiveConfigs configs) {
+        var cleanup = configs.list(TopicConfigs.CLEANUP_POLICY);
+        return LogConfig.builder()
+                .segmentBytes(configs.intValue(TopicConfigs.SEGMENT_BYTES))
+                .segmentMillis(configs.longValue(TopicConfigs.SEGMENT_MS))
+                .segmentJitterMillis(configs.longValue(TopicConfigs.SEGMENT_JITTER_MS))
+                .preallocate(configs.booleanValue(TopicConfigs.PREALLOCATE))
+                .flushMessages(configs.longValue(TopicConfigs.FLUSH_MESSAGES))
+                .flushMillis(configs.longValue(TopicConfigs.FLUSH_MS))
+                .segmentIndexBytes(configs.intValue(TopicConfigs.SEGMENT_INDEX_BYTES))
+                .indexIntervalBytes(configs.intValue(TopicConfigs.INDEX_INTERVAL_BYTES))
+                .messageBytesMax(configs.intValue(TopicConfigs.MAX_MESSAGE_BYTES))
+                .retentionMillis(configs.limit(TopicConfigs.RETENTION_MS))
+                .retentionBytes(configs.limit(TopicConfigs.RETENTION_BYTES))
+                .fileDeleteDelayMillis(configs.longValue(TopicConfigs.FILE_DELETE_DELAY_MS))
+                .timestampBeforeMaxMillis(configs.longValue(TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS))
+                .timestampAfterMaxMillis(configs.longValue(TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS))
+                .producerExpirationMillis(producerExpiration.toMillis())
+                .deleting(cleanup.contains("delete"))
+                .compacted(configs.isCompacted())
+                .wasCompacted(configs.wasCompacted())
+                .compaction(new CompactionConfig(
+                        configs.doubleValue(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO),
+                        configs.longValue(TopicConfigs.MIN_COMPACTION_LAG_MS),
+                        configs.longValue(TopicConfigs.MAX_COMPACTION_LAG_MS),
+                        configs.longValue(TopicConfigs.DELETE_RETENTION_MS)))
+                .durability(configs.durability())
+                .timestampType(TimestampType.fromConfig(configs.text(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))
+                        .orElseThrow())
+                .importing(configs.booleanValue(TopicConfigs.IMPORTING))
+                .build();
+    }
+
+    void forget(TopicId id) {
+        byTopic.remove(id);
+    }
+}

@@ -1,0 +1,129 @@
+package io.weirlog.server.peer;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.BrokerServiceGrpc.BrokerServiceBlockingStub;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.server.ListenerNames;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks all brokers in service the same, at the same time.
+public final class BrokerFanOut {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerFanOut.class);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+    private final NodeIdentity identity;
+    private final NodeConnections connections;
+    private final ExecutorService executor;
+    private final Duration answerMax;
+
+    /// @param executor may be blocked
+    public BrokerFanOut(NodeIdentity identity, NodeConnections connections, ExecutorService executor) {
+        this(identity, connections, executor, ANSWER_MAX);
+    }
+
+    /// @param answerMax after which a broker is silent
+    BrokerFanOut(NodeIdentity identity, NodeConnections connections, ExecutorService executor, Duration answerMax) {
+        this.identity = identity;
+        this.connections = connections;
+        this.executor = executor;
+        this.answerMax = answerMax;
+    }
+
+    /// What came of it.
+    ///
+    /// @param silent in service, as the metadata say, but without an answer
+    public record Answers<T>(SortedMap<BrokerId, T> given, List<BrokerId> silent) {
+        public Answers {
+            given = Collections.unmodifiableSortedMap(given);
+            silent = List.copyOf(silent);
+        }
+    }
+
+    /// Puts the question to another broker. It throws what gRPC does.
+    @FunctionalInterface
+    public interface Question<T> {
+        T ask(BrokerServiceBlockingStub service, BrokerId broker);
+    }
+
+    /// Takes five seconds at most.
+    ///
+    /// @param whom the others are not asked
+    /// @param own this broker's answer
+    public <T> CompletableFuture<Answers<T>> ask(
+            MetadataImage image, Predicate<BrokerId> whom, Supplier<T> own, Question<T> question) {
+        var brokers = image.brokers().stream()
+                .filter(broker -> !broker.fenced() && whom.test(broker.id()))
+                .toList();
+        var answers = brokers.stream()
+                .map(broker -> CompletableFuture.supplyAsync(() -> ask(broker, own, question), executor)
+                        .exceptionally(failure -> {
+                            LOG.warn("broker {} could not be asked how it is doing", broker.id(), failure);
+                            return new Answer.Silence<>();
+                        })
+                        // This broker too may hang, on a disk that gives no answer.
+                        .completeOnTimeout(new Answer.Silence<>(), answerMax.toMillis(), TimeUnit.MILLISECONDS))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> {
+                    var given = new TreeMap<BrokerId, T>(Comparator.comparingInt(BrokerId::value));
+                    var silent = new ArrayList<BrokerId>();
+                    for (int i = 0; i < answers.size(); i++) {
+                        switch (answers.get(i).join()) {
+                            case Answer.Given<T>(var answer) ->
+                                given.put(brokers.get(i).id(), answer);
+                            case Answer.Silence<T> _ ->
+                                silent.add(brokers.get(i).id());
+                            case Answer.Older<T> _ -> {}
+                        }
+                    }
+                    return new Answers<>(given, silent);
+                });
+    }
+
+    private sealed interface Answer<T> {
+        record Given<T>(T answer) implements Answer<T> {}
+
+        record Silence<T>() implements Answer<T> {}
+
+        /// Its version does not know the question.
+        record Older<T>() implements Answer<T> {}
+    }
+
+    private <T> Answer<T> ask(BrokerImage broker, Supplier<T> own, Question<T> question) {
+        if (broker.id().equals(identity.nodeId())) {
+            return new Answer.Given<>(own.get());
+        }
+        var address = broker.endpoints().get(ListenerNames.INTERNAL);
+        if (address == null) {
+            return new Answer.Silence<>();
+        }
+        try {
+            return new Answer.Given<>(question.ask(connections.brokerService(address, answerMax), broker.id()));
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return new Answer.Older<>();
+            }
+            LOG.info("broker {} did not say how it is doing: {}", broker.id(), e.getMessage());
+            return new Answer.Silence<>();
+        } catch (IllegalStateException e) {
+            LOG.debug("this node stops", e);
+            return new Answer.Silence<>();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.weirlog.server.peer;
+
+import io.grpc.BindableService;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
+import io.grpc.ServerCredentials;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
+import io.weirlog.internal.v1.ReplicationServiceGrpc;
+import io.weirlog.server.network.InboundRequestLimiter;
+import io.weirlog.server.network.RequestDecoder;
+import io.weirlog.server.tls.RawStreams;
+import io.weirlog.v1.ProducerServiceGrpc;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The port for other nodes.
+public final class InternalListener implements AutoCloseable {
+    private static final int METADATA_BYTES_MAX = 16 * 1024;
+    private static final long CLOSE_WAIT_SECONDS = 2;
+    /// A node that was paused or has vanished takes nothing, and what is said to it would fill the memory: a leader
+    /// tells each step of its watermarks.
+    private static final long CALLER_ASKED_AFTER_SECONDS = 5;
+
+    private static final long CALLER_ANSWER_SECONDS_MAX = 5;
+    /// Of a node for itself: heartbeats, metadata, replication.
+    private static final int OWN_CALLS_MAX = 1_000;
+
+    private final Server server;
+    private final RawStreams streams;
+    private final LaterServices later = new LaterServices();
+    private final RequestDecoder readable =
+            new RequestDecoder(Runtime.getRuntime().maxMemory());
+
+    /// Services that come while the port is open already.
+    private static final class LaterServices extends HandlerRegistry {
+        private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
+
+        @Override
+        public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+            return methods.get(name);
+        }
+    }
+
+    /// @param arrivals bounds what comes in, where `security` lets it see the connections
+    /// @param streams get the connections that do not speak HTTP/2
+    /// @param messageBytesMax the largest message that another node may send
+    /// @param relayedCallsMax calls of clients that another node may pass on at the same time
+    public InternalListener(
+            InetSocketAddress address,
+            ServerCredentials security,
+            InboundRequestLimiter arrivals,
+            RawStreams streams,
+            List<BindableService> services,
+            Executor executor,
+            int messageBytesMax,
+            int relayedCallsMax)
+            throws IOException {
+        this.streams = streams;
+        var builder = NettyServerBuilder.forAddress(address, security)
+                .executor(executor)
+                .callExecutor(new ByService())
+                .addStreamTracerFactory(arrivals)
+                .maxConcurrentCallsPerConnection(relayedCallsMax + OWN_CALLS_MAX)
+                .maxInboundMessageSize(Math.max(NodeConnections.MESSAGE_BYTES_MAX, messageBytesMax))
+                .maxInboundMetadataSize(METADATA_BYTES_MAX)
+                .permitKeepAliveTime(5, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .keepAliveTime(CALLER_ASKED_AFTER_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(CALLER_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                .fallbackHandlerRegistry(later);
+        services.forEach(service -> builder.addService(readable.guarded(service.bindService())));
+        server = builder.build().start();
+    }
+
+    /// Replication and appends only hand on what comes, so they stay on the network's threads: one hand-over less for
+    /// each batch.
+    private static final class ByService implements ServerCallExecutorSupplier {
+        @Override
+        public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
+            var service = call.getMethodDescriptor().getServiceName();
+            return ReplicationServiceGrpc.SERVICE_NAME.equals(service)
+                            || ProducerServiceGrpc.SERVICE_NAME.equals(service)
+                    ? Runnable::run
+                    : null;
+        }
+    }
+
+    /// Serves one more.
+    public void add(ServerServiceDefinition service) {
+        for (var method : readable.guarded(service).getMethods()) {
+            later.methods.put(method.getMethodDescriptor().getFullMethodName(), method);
+        }
+    }
+
+    /// @param followers get each new connection that does not speak HTTP/2, and what has been read of it
+    public void serve(BiConsumer<Channel, Object> followers) {
+        streams.serve(followers);
+    }
+
+    public int port() {
+        return server.getPort();
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+        try {
+            server.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

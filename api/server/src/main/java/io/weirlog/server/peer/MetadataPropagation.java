@@ -1,0 +1,47 @@
+package io.weirlog.server.peer;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.common.TopicId;
+import io.weirlog.internal.v1.AwaitTopicRequest;
+import io.weirlog.metadata.MetadataFeed;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+
+/// Waits until the other brokers in service know a change of the metadata. Each judges logins by its own copy.
+/// The author of a change does the waiting, so a failed login causes no question to the controllers.
+public final class MetadataPropagation {
+    /// A broker that has died delays each change by this much, until it is fenced.
+    private static final Duration WAIT_MAX = Duration.ofSeconds(2);
+    /// For a topic that does not exist, brokers of all versions wait for the index alone.
+    private static final ByteString NO_TOPIC = ByteString.copyFrom(new byte[TopicId.BYTES]);
+
+    private final NodeIdentity identity;
+    private final MetadataFeed feed;
+    private final BrokerFanOut inquiry;
+
+    /// @param executor may be blocked
+    public MetadataPropagation(
+            NodeIdentity identity, MetadataFeed feed, NodeConnections connections, ExecutorService executor) {
+        this.identity = identity;
+        this.feed = feed;
+        this.inquiry = new BrokerFanOut(identity, connections, executor, WAIT_MAX);
+    }
+
+    /// Completes when all have followed the metadata that far, or after two seconds at the latest.
+    ///
+    /// @param metadataIndex that this broker has reached
+    public CompletableFuture<?> reached(long metadataIndex) {
+        return inquiry.ask(
+                feed.image(),
+                _ -> true,
+                () -> true,
+                (service, broker) -> service.awaitTopic(AwaitTopicRequest.newBuilder()
+                                .setCaller(identity.callerTo(broker))
+                                .setTopicId(NO_TOPIC)
+                                .setMetadataIndex(metadataIndex)
+                                .setWaitMillisMax((int) WAIT_MAX.toMillis())
+                                .build())
+                        .getOpen());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,77 @@
+package io.weirlog.server.replication;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.BrokerServiceGrpc;
+import io.weirlog.internal.v1.ReadForRepairResponse;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.tls.NodeTls;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Fetches batches for repairs from other brokers. It has connections of its own, so that batches delay no heartbeat.
+public final class RepairCalls implements AutoCloseable {
+    private static final long ANSWER_SECONDS_MAX = 10;
+    /// An answer ends with the batch that fills a mebibyte.
+    private static final int BYTES_BEFORE_LAST_BATCH = 1 << 20;
+
+    private final NodeIdentity identity;
+    private final NodeConnections connections;
+    private final int messageBytesMax;
+
+    /// @param messageBytesMax a batch of the largest size and its envelope
+    public RepairCalls(NodeIdentity identity, NodeTls tls, int messageBytesMax) {
+        this.identity = identity;
+        this.connections = new NodeConnections(tls, Runnable::run);
+        this.messageBytesMax = messageBytesMax + BYTES_BEFORE_LAST_BATCH;
+    }
+
+    /// Always completes normally, on a thread of the network.
+    public CompletableFuture<RepairAnswer> fetch(
+            BrokerId replica, Endpoint address, TopicPartition id, RepairRequest request) {
+        var answer = new CompletableFuture<RepairAnswer>();
+        try {
+            connections.retryNow(address);
+            BrokerServiceGrpc.newStub(connections.channel(address))
+                    .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                    .withMaxInboundMessageSize(messageBytesMax)
+                    .readForRepair(
+                            RepairMessages.message(id, request)
+                                    .setCaller(identity.callerTo(replica))
+                                    .build(),
+                            new Answer(answer));
+        } catch (IllegalStateException e) {
+            answer.complete(new RepairAnswer.Unavailable()); // The node is stopping.
+        }
+        return answer;
+    }
+
+    private record Answer(CompletableFuture<RepairAnswer> answer) implements StreamObserver<ReadForRepairResponse> {
+        @Override
+        public void onNext(ReadForRepairResponse response) {
+            answer.complete(RepairMessages.read(response));
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            var isOlder = Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
+            answer.complete(isOlder ? new RepairAnswer.Declined() : new RepairAnswer.Unavailable());
+        }
+
+        @Override
+        public void onCompleted() {
+            answer.complete(new RepairAnswer.Unavailable());
+        }
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

@@ -1,0 +1,240 @@
+package io.weirlog.server.request;
+
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.inprocess.InProcessSocketAddress;
+import io.weirlog.metadata.access.QuotaKey;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Where a call comes from, and for whom it is made. It is in the gRPC context of the call.
+public final class RequestOrigin {
+    public static final Context.Key<RequestOrigin> KEY = Context.key("weirlog-origin");
+
+    /// Of a connection, and so of all calls on it.
+    private static final Attributes.Key<ClientIdentity> CONNECTED = Attributes.Key.create("weirlog-client");
+
+    /// What a client calls itself on calls whose messages have no field for it. Proves nothing.
+    private static final Metadata.Key<String> CLIENT_ID =
+            Metadata.Key.of("weirlog-client-id", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Attributes.Key<ConnectedClients.Connection> CONNECTION =
+            Attributes.Key.create("weirlog-connection");
+
+    private final Optional<TraceContext> trace;
+    /// The one that the call came on, if it is a client's own.
+    private final Optional<ConnectedClients.Connection> connection;
+    private volatile ClientIdentity client;
+    private volatile Throttle throttle = Throttle.NONE;
+    private volatile boolean told;
+
+    private RequestOrigin(
+            ClientIdentity client, Optional<TraceContext> trace, Optional<ConnectedClients.Connection> connection) {
+        this.client = client;
+        this.trace = trace;
+        this.connection = connection;
+    }
+
+    private RequestOrigin(ClientIdentity client, Optional<TraceContext> trace) {
+        this(client, trace, Optional.empty());
+    }
+
+    /// Of a call on a port for clients, or from this process.
+    public static RequestOrigin of(Attributes attributes, Metadata headers) {
+        var connected = attributes.get(CONNECTED);
+        if (connected != null) {
+            var origin = new RequestOrigin(
+                    connected, TraceContext.of(headers), Optional.ofNullable(attributes.get(CONNECTION)));
+            var clientId = headers.get(CLIENT_ID);
+            if (clientId != null) {
+                origin.named(clientId);
+            }
+            return origin;
+        }
+        return attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress
+                ? onBehalf(attributes, headers)
+                : new RequestOrigin(connection("", attributes), TraceContext.of(headers));
+    }
+
+    /// Of a call that says for whom it is made, and is believed.
+    private static RequestOrigin onBehalf(Attributes attributes, Metadata headers) {
+        return new RequestOrigin(
+                ClientHeader.read(headers).orElseGet(() -> connection("", attributes)), TraceContext.of(headers));
+    }
+
+    private static ClientIdentity connection(String listener, Attributes attributes) {
+        var client = ClientIdentity.at(listener, Optional.ofNullable(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+        var session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        return session == null ? client : client.provedBy(session);
+    }
+
+    /// Finds out who is at the other end of each connection, once for all its calls.
+    ///
+    /// @param listener the name of the one that the connections come to
+    /// @param clients told of them
+    public static ServerTransportFilter recognizing(String listener, ConnectedClients clients) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes attributes) {
+                var client = connection(listener, attributes);
+                return attributes.toBuilder()
+                        .set(CONNECTED, client)
+                        .set(CONNECTION, clients.enter(client))
+                        .build();
+            }
+
+            @Override
+            public void transportTerminated(@Nullable Attributes attributes) {
+                // A connection that ends before it is ready has no attributes.
+                var left = attributes == null ? null : attributes.get(CONNECTION);
+                if (left != null) {
+                    left.leave();
+                }
+            }
+        };
+    }
+
+    /// Of the call that this thread is serving.
+    public static RequestOrigin current() {
+        var origin = KEY.get();
+        return origin == null ? new RequestOrigin(ClientIdentity.at("", Optional.empty()), Optional.empty()) : origin;
+    }
+
+    /// The same, or that client's if this thread is serving no call.
+    public static RequestOrigin currentOr(Optional<ClientIdentity> peer) {
+        var origin = KEY.get();
+        return origin == null && peer.isPresent() ? new RequestOrigin(peer.get(), Optional.empty()) : current();
+    }
+
+    /// Finds it for calls that are not watched: those that other brokers pass on.
+    public static ServerInterceptor reading() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                var context = Context.current().withValue(KEY, onBehalf(call.getAttributes(), headers));
+                return Contexts.interceptCall(context, call, headers, next);
+            }
+        };
+    }
+
+    /// Runs tasks on behalf of the client whose call is being served, if one is, also after that call has ended.
+    public static Executor keptBy(Executor executor) {
+        var served = KEY.get();
+        return served == null ? executor : Context.ROOT.withValue(KEY, served).fixedContextExecutor(executor);
+    }
+
+    /// Makes calls within this process on behalf of that client.
+    public static ClientInterceptor onBehalfOf(ClientIdentity client) {
+        return adding(() -> headers -> ClientHeader.write(client, headers));
+    }
+
+    /// Makes calls on behalf of the client whose call is being served, if one is, and within its trace.
+    public static ClientInterceptor passingOn() {
+        return adding(() -> {
+            var served = KEY.get();
+            return served == null ? _ -> {} : served::writeTo;
+        });
+    }
+
+    private void writeTo(Metadata headers) {
+        trace.ifPresent(known -> known.writeTo(headers));
+        ClientHeader.write(client, headers);
+    }
+
+    /// @param additions asked for when a call is made, on the thread that makes it
+    private static ClientInterceptor adding(Supplier<Consumer<Metadata>> additions) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                var added = additions.get();
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(Listener<R> listener, Metadata headers) {
+                        added.accept(headers);
+                        super.start(listener, headers);
+                    }
+                };
+            }
+        };
+    }
+
+    public ClientIdentity client() {
+        return client;
+    }
+
+    /// The client has said on this call what it calls itself.
+    public void named(String clientId) {
+        client = client.named(clientId);
+        connection.ifPresent(known -> known.known(client));
+    }
+
+    /// The client has proved on this call who it is.
+    public void proved(ClientIdentity identity) {
+        client = identity;
+        connection.ifPresent(known -> known.known(identity));
+    }
+
+    /// From now on the client is charged by this. It never is for what other brokers pass on: they have done it.
+    public void chargedBy(Throttle newThrottle) {
+        throttle = newThrottle;
+    }
+
+    /// Whether the client has a limit.
+    public boolean isLimited(QuotaKey key) {
+        return throttle.limits(client, key);
+    }
+
+    /// As [Throttle#atOnce].
+    public long atOnce(QuotaKey key) {
+        return throttle.atOnce(client, key);
+    }
+
+    /// As [Throttle#charge].
+    public Duration charge(QuotaKey key, long amount) {
+        return throttle.charge(client, key, amount);
+    }
+
+    /// As [Throttle#reserve].
+    public void reserve(QuotaKey key, long amount) {
+        if (amount != 0) {
+            throttle.reserve(client, key, amount);
+        }
+    }
+
+    /// As [Throttle#admit].
+    public Duration admit(QuotaKey key, long amount) {
+        return throttle.admit(client, key, amount);
+    }
+
+    public Optional<TraceContext> trace() {
+        return trace;
+    }
+
+    /// That the call was slow has been logged, by somebody who knows more of it than how long it took.
+    public void told() {
+        told = true;
+    }
+
+    public boolean isTold() {
+        return told;
+    }
+}

@@ -1,0 +1,199 @@
+package io.weirlog.server.security;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.weirlog.metadata.access.AccessDecision;
+import io.weirlog.metadata.access.AccessDecisions;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.v1.Problem;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Decides by the rules in the metadata. Super users need none.
+public final class AclAuthorizer implements Authorizer {
+    /// For callers without an address: rules for everybody's address are for them too, and no others.
+    private static final InetAddress NOWHERE = new InetSocketAddress(0).getAddress();
+
+    private final AuthMode mode;
+    private final FixedRights fixed;
+    private final Supplier<AccessImage> access;
+    private final DenialRecorder refusals;
+
+    /// @param mode not off
+    public AclAuthorizer(AuthMode mode, FixedRights fixed, Supplier<AccessImage> access, DenialRecorder refusals) {
+        this.mode = mode;
+        this.fixed = fixed;
+        this.access = access;
+        this.refusals = refusals;
+        refusals.expect(mode);
+    }
+
+    @Override
+    public boolean isOn() {
+        return true;
+    }
+
+    @Override
+    public boolean enforces() {
+        return mode == AuthMode.ON;
+    }
+
+    /// Another object whenever a rule has changed.
+    public AccessDecisions rules() {
+        return access.get().decisions();
+    }
+
+    /// Another object whenever anything has changed.
+    public AccessImage image() {
+        return access.get();
+    }
+
+    @Override
+    public boolean allows(ClientIdentity client, Operation operation, ResourceType type, String name) {
+        return isPermitted(access.get(), client, operation, type, name)
+                || observes(client, new RequiredPermission.Right(operation, type, name));
+    }
+
+    @Override
+    public boolean allowsAny(ClientIdentity client, Operation operation, ResourceType type) {
+        return allows(client, new RequiredPermission.Some(operation, type));
+    }
+
+    @Override
+    public boolean allowsEvery(ClientIdentity client, Operation operation, ResourceType type, String prefix) {
+        return allows(client, new RequiredPermission.Every(operation, type, prefix));
+    }
+
+    @Override
+    public boolean sees(ClientIdentity client, ResourceType type, String name) {
+        return permits(client, Operation.DESCRIBE, type, name);
+    }
+
+    @Override
+    public boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name) {
+        return mode == AuthMode.OBSERVE || isPermitted(access.get(), client, operation, type, name);
+    }
+
+    @Override
+    public Optional<Problem> producerRefusal(ClientIdentity client, long producerId, boolean inTransaction) {
+        var need = new RequiredPermission.ProducerId(producerId, inTransaction);
+        return permits(access.get(), client, need) || observes(client, need)
+                ? Optional.empty()
+                : Optional.of(AccessProblems.foreignProducer(producerId));
+    }
+
+    /// Writers of one name disturb each other like those of one transactional id, so the same right decides.
+    @Override
+    public Optional<Problem> producerNameRefusal(ClientIdentity client, String name) {
+        return ProducerOwners.isRandom(name) || allows(client, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, name)
+                ? Optional.empty()
+                : Optional.of(AccessProblems.chosenName(client, name));
+    }
+
+    public boolean allows(ClientIdentity client, RequiredPermission need) {
+        return missing(client, List.of(need)).isEmpty();
+    }
+
+    /// The first of these that the client lacks. All are looked at in one state of the rules: two of them together
+    /// might
+    /// allow what neither does, or refuse what both allow.
+    public Optional<RequiredPermission> missing(ClientIdentity client, Collection<RequiredPermission> needs) {
+        var image = access.get();
+        return needs.stream()
+                .filter(need -> !permits(image, client, need) && !observes(client, need))
+                .findFirst();
+    }
+
+    /// Records that a client lacks something, or who it is.
+    ///
+    /// @return whether it is served all the same
+    private boolean observes(ClientIdentity client, RequiredPermission need) {
+        refusals.refused(client, need, mode);
+        return mode == AuthMode.OBSERVE;
+    }
+
+    /// The same for credentials that prove nothing.
+    public boolean observes(ClientIdentity client, LoginRefused refused) {
+        refusals.loginRefused(client, refused, mode);
+        return mode == AuthMode.OBSERVE;
+    }
+
+    @Override
+    public void refused(ClientIdentity client, LoginRefused why) {
+        refusals.loginRefused(client, why, AuthMode.ON);
+    }
+
+    @Override
+    public void missingLogin(ClientIdentity client) {
+        refusals.refused(client, new RequiredPermission.Identity(), mode);
+    }
+
+    @Override
+    public void changed(ClientIdentity client, String call, Message request, Status outcome) {
+        refusals.trail().change(client, call, RequestSummary.of(request), outcome);
+    }
+
+    @Override
+    public void changedRoutinely(ClientIdentity client, String call, String subject, Message request, Status outcome) {
+        refusals.trail().routineChange(client, call, subject, request, outcome);
+    }
+
+    /// The decision alone: nothing is recorded.
+    private boolean permits(AccessImage image, ClientIdentity client, RequiredPermission need) {
+        return switch (need) {
+            case RequiredPermission.Right(var operation, var type, var name) ->
+                isPermitted(image, client, operation, type, name);
+            case RequiredPermission.Some(var operation, var type) ->
+                isSuper(client) || rules(image, client).permitSome(operation, type);
+            case RequiredPermission.Every(var operation, var type, var prefix) ->
+                isSuper(client) || rules(image, client).permitEvery(operation, type, prefix);
+            case RequiredPermission.Either(var first, var second) ->
+                permits(image, client, first) || permits(image, client, second);
+            case RequiredPermission.ProducerId(var id, var inTransaction) ->
+                ProducerOwners.mayUse(client, id, inTransaction) || isSuper(client);
+            case RequiredPermission.Identity() ->
+                !(client.principal() instanceof Principal.Anonymous)
+                        || rules(image, client).rules().stream().anyMatch(AccessRule::allow);
+        };
+    }
+
+    private boolean isPermitted(
+            AccessImage image, ClientIdentity client, Operation operation, ResourceType type, String name) {
+        return switch (fixed.verdict(client.principalName(), operation, type, name)) {
+            case ALLOWED -> true;
+            case DENIED -> false;
+            case OPEN ->
+                image.decisions().check(client.principalName(), host(client), operation, type, name)
+                        instanceof AccessDecision.Allowed;
+        };
+    }
+
+    private boolean isSuper(ClientIdentity client) {
+        return fixed.isSuper(client.principalName());
+    }
+
+    private static ClientRules rules(AccessImage image, ClientIdentity client) {
+        var host = host(client);
+        return new ClientRules(Stream.of(client.principalName(), AccessRule.EVERYBODY)
+                .flatMap(principal -> image.rules(principal).stream())
+                .filter(rule -> rule.host().matches(host))
+                .toList());
+    }
+
+    private static InetAddress host(ClientIdentity client) {
+        return client.address().orElse(null) instanceof InetSocketAddress socket && !socket.isUnresolved()
+                ? socket.getAddress()
+                : NOWHERE;
+    }
+}

@@ -1,0 +1,38 @@
+package io.weirlog.server.security;
+
+import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ClientIdentity.Principal;
+import java.time.Instant;
+import java.util.Optional;
+
+/// Finds out who a client is. Thread-safe; each call is bounded work. Available with every `auth.mode`, so that clients
+/// can log in before a cluster asks for it.
+public interface Authenticator {
+    /// @param expiresAt after which the client has to log in again; empty: the login lasts as long as its connection
+    record Login(Principal.User user, Optional<Instant> expiresAt) {}
+
+    /// One exchange by which a client proves to know a password (RFC 5802). Used by one thread at a time.
+    interface ScramExchange {
+        /// @param message the client's first or final message
+        /// @return the answer to it
+        byte[] answer(byte[] message) throws LoginRefused;
+
+        /// Empty until the final message was answered.
+        Optional<Login> done();
+    }
+
+    ScramExchange scram(ScramMechanism mechanism);
+
+    /// Checks a password that came in plain text: only for connections that nobody listens to. May take tens of
+    /// milliseconds, and must not be called on a network's thread.
+    Login password(String user, char[] password) throws LoginRefused;
+
+    /// @param bearer a token that Weirlog gave out, or a JWT of the configured issuer
+    Login token(String bearer) throws LoginRefused;
+
+    /// The user that the client's certificate stands for, by `auth.certificate.rules`. Other clients stay as they are.
+    ///
+    /// @throws LoginRefused if no rule fits the certificate
+    ClientIdentity recognize(ClientIdentity client) throws LoginRefused;
+}

@@ -1,0 +1,99 @@
+package io.weirlog.server.security;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.v1.Problem;
+import java.util.Optional;
+
+/// Whether a client may do something. Cheap enough to be asked for each batch. Thread-safe.
+///
+/// The methods that begin with `allows` count refusals and record them. With `auth.mode=observe` they record them as
+/// well, and return true.
+public interface Authorizer {
+    /// `auth.mode=off`: everybody may do everything.
+    Authorizer OPEN = new Authorizer() {
+        @Override
+        public boolean isOn() {
+            return false;
+        }
+
+        @Override
+        public boolean allows(ClientIdentity client, Operation operation, ResourceType type, String name) {
+            return true;
+        }
+
+        @Override
+        public boolean allowsAny(ClientIdentity client, Operation operation, ResourceType type) {
+            return true;
+        }
+
+        @Override
+        public boolean allowsEvery(ClientIdentity client, Operation operation, ResourceType type, String prefix) {
+            return true;
+        }
+
+        @Override
+        public boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name) {
+            return true;
+        }
+
+        @Override
+        public boolean sees(ClientIdentity client, ResourceType type, String name) {
+            return true;
+        }
+    };
+
+    /// False with `auth.mode=off` only.
+    boolean isOn();
+
+    /// True with `auth.mode=on` only.
+    default boolean enforces() {
+        return false;
+    }
+
+    /// @param name of a resource, whether it exists or not: who may not see it must not learn that from the answer
+    boolean allows(ClientIdentity client, Operation operation, ResourceType type, String name);
+
+    /// Whether there is a name for which the operation is allowed, as for Kafka's idempotent producers (KIP-679).
+    boolean allowsAny(ClientIdentity client, Operation operation, ResourceType type);
+
+    /// Whether the operation is allowed for every name that begins with `prefix`: for subscriptions by pattern.
+    boolean allowsEvery(ClientIdentity client, Operation operation, ResourceType type, String prefix);
+
+    /// The same as [#allows] where a no refuses nothing, and is not recorded: to tell a client what it may do, or where
+    /// one
+    /// of several rights is enough.
+    boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name);
+
+    /// What to tell a client whose batch has a producer id of another owner ([ProducerOwners]). Records the refusal.
+    default Optional<Problem> producerRefusal(ClientIdentity client, long producerId, boolean inTransaction) {
+        return Optional.empty();
+    }
+
+    /// What to tell a client that may not write under this `producer.client_id`. Records the refusal.
+    default Optional<Problem> producerNameRefusal(ClientIdentity client, String name) {
+        return Optional.empty();
+    }
+
+    /// Records a login that was refused, for ports whose clients log in by an exchange.
+    default void refused(ClientIdentity client, LoginRefused why) {}
+
+    /// Records a request that needs a login and has none.
+    default void missingLogin(ClientIdentity client) {}
+
+    /// Records a change that no gRPC call has made.
+    ///
+    /// @param call the gRPC method that does the same
+    /// @param request as that method takes it
+    default void changed(ClientIdentity client, String call, Message request, Status outcome) {}
+
+    /// As [#changed], for a change that programs repeat all day: once a minute for each client, subject and outcome.
+    default void changedRoutinely(
+            ClientIdentity client, String call, String subject, Message request, Status outcome) {}
+
+    /// Whether it may know that the resource exists. Records nothing: for lists, which leave out the others.
+    boolean sees(ClientIdentity client, ResourceType type, String name);
+}

@@ -1,0 +1,149 @@
+package io.weirlog.server.security;
+
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ClientIdentity.Principal;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Logs clients in by what the metadata and the configuration have.
+public final class BrokerAuthenticator implements Authenticator {
+    /// Who shows the token of `auth.admin.token.file`.
+    public static final String ADMIN = "admin";
+
+    private static final ScramKeys HASH = new ScramKeys(ScramMechanism.SCRAM_SHA_256);
+    /// As much as the headers of a call may have.
+    private static final int TOKEN_CHARS_MAX = 16 * 1024;
+
+    private final NodeConfig.Auth config;
+    private final Supplier<AccessImage> access;
+    private final Clock clock;
+    private final Optional<SecretBytes> adminToken;
+    private final KnownPasswords known;
+    private final PlainPasswords plain;
+    private final SessionTokens sessions;
+    private final Optional<JwtAuthenticator> issued;
+
+    /// @param adminToken the hash of a super user's token that the metadata do not have
+    public BrokerAuthenticator(
+            NodeConfig.Auth config, Supplier<AccessImage> access, Clock clock, Optional<SecretBytes> adminToken) {
+        this.config = config;
+        this.access = access;
+        this.clock = clock;
+        this.adminToken = adminToken;
+        this.known = new KnownPasswords(access);
+        this.plain = new PlainPasswords(known);
+        this.sessions = new SessionTokens(access, clock);
+        this.issued = config.oidc().map(oidc -> new JwtAuthenticator(oidc, IssuerKeys.of(oidc.keys()), clock));
+    }
+
+    /// The same for everybody whose password was not right, user or not.
+    static LoginRefused wrongPassword() {
+        return new LoginRefused("the password is wrong, or there is no such user");
+    }
+
+    public static byte[] hash(String token) {
+        return HASH.hash(token.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public SessionTokens sessions() {
+        return sessions;
+    }
+
+    /// The users as they are now.
+    public AccessImage users() {
+        return access.get();
+    }
+
+    @Override
+    public ScramExchange scram(ScramMechanism mechanism) {
+        return new ScramServer(mechanism, known);
+    }
+
+    @Override
+    public Login password(String user, char[] password) throws LoginRefused {
+        return plain.check(user, password);
+    }
+
+    /// Whether the password is right, if that is known without much work.
+    public Optional<Login> knownPassword(String user, char[] password) {
+        return plain.remembered(user, password);
+    }
+
+    /// Whether [#token] would answer without much work, and without asking anybody.
+    public boolean isQuick(String token) {
+        return !isJwt(token)
+                || issued.isEmpty()
+                || issued.get()
+                        .remembered(HexFormat.of().formatHex(hash(token)))
+                        .isPresent();
+    }
+
+    @Override
+    public Login token(String bearer) throws LoginRefused {
+        if (bearer.length() > TOKEN_CHARS_MAX) {
+            throw unknownToken();
+        }
+        if (bearer.startsWith(SessionTokens.PREFIX)) {
+            return sessions.check(bearer);
+        }
+        var hash = hash(bearer);
+        if (adminToken.filter(own -> own.isEqualTo(hash)).isPresent()) {
+            return new Login(new Principal.User(ADMIN), Optional.empty());
+        }
+        if (isJwt(bearer)) {
+            var issuer = issued.orElseThrow(
+                    () -> new LoginRefused("this cluster takes no tokens of an OpenID provider (auth.oidc.issuer)"));
+            var login = issuer.check(bearer, HexFormat.of().formatHex(hash));
+            checkName(login.user().name());
+            return login;
+        }
+        return access.get()
+                .token(AccessToken.idOf(hash))
+                .filter(token ->
+                        token.sha256().isEqualTo(hash) && clock.instant().isBefore(token.expiresAt()))
+                .map(token -> new Login(new Principal.User(token.user()), Optional.of(token.expiresAt())))
+                .orElseThrow(BrokerAuthenticator::unknownToken);
+    }
+
+    /// Whoever names users elsewhere makes nobody a super user by that, unless the configuration has the name.
+    private void checkName(String user) throws LoginRefused {
+        if (adminToken.isPresent() && user.equals(ADMIN) && !config.superUsers().contains(ADMIN)) {
+            throw new LoginRefused("only the token in auth.admin.token.file stands for '" + ADMIN
+                    + "': give the user another name, or put it into auth.super.users");
+        }
+    }
+
+    private static LoginRefused unknownToken() {
+        return new LoginRefused("the token is unknown, has expired, or was revoked");
+    }
+
+    /// Header, claims and signature (RFC 7515 section 7.1); no other token has points in it.
+    private static boolean isJwt(String token) {
+        return token.chars().filter(c -> c == '.').count() == 2;
+    }
+
+    @Override
+    public ClientIdentity recognize(ClientIdentity client) throws LoginRefused {
+        return switch (client.principal()) {
+            case Principal.Anonymous _, Principal.User _ -> client;
+            case Principal.Certificate(var subject) -> {
+                var user = config.certificateRules().stream()
+                        .flatMap(rule -> rule.apply(subject).stream())
+                        .filter(name -> !name.isEmpty())
+                        .findFirst()
+                        .orElseThrow(() -> new LoginRefused(
+                                "the certificate of " + subject + " stands for no user (auth.certificate.rules)"));
+                checkName(user);
+                yield client.provedToBe(user);
+            }
+        };
+    }
+}

@@ -1,0 +1,20 @@
+package io.weirlog.server.security;
+
+import io.weirlog.metadata.core.AccessChecks;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.v1.AclRule;
+import java.util.Optional;
+
+/// Finds the rules that `AccessApi` would refuse, for callers that want to add the other rules in one call.
+public final class RuleChecks {
+    private RuleChecks() {}
+
+    /// What is wrong with the rule itself; empty if it is legal.
+    public static Optional<String> problem(AclRule rule) {
+        try {
+            return AccessChecks.problem(AccessTranslation.rule(rule));
+        } catch (IllegalArgumentException e) {
+            return Optional.of(ServerProblems.shortened(String.valueOf(e.getMessage())));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.weirlog.server.status;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
+import io.weirlog.internal.v1.ObserveBrokerRequest;
+import io.weirlog.internal.v1.ObserveBrokerResponse;
+import io.weirlog.internal.v1.Observed;
+import io.weirlog.internal.v1.ScrubReplicasRequest;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.v1.BrokerScrub;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/// What the brokers in service measure now.
+public final class BrokerObservations {
+    private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final NodeIdentity identity;
+    private final LocalObservations own;
+    private final BrokerFanOut inquiry;
+    private final Map<Observed, Asked> latest = new ConcurrentHashMap<>();
+
+    private record Asked(long atNanos, CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> answers) {
+        /// Whether it is good enough for somebody else who asks now.
+        boolean isFresh() {
+            return !answers.isDone() || System.nanoTime() - atNanos < FRESH_NANOS;
+        }
+    }
+
+    public BrokerObservations(NodeIdentity identity, LocalObservations own, BrokerFanOut inquiry) {
+        this.identity = identity;
+        this.own = own;
+        this.inquiry = inquiry;
+    }
+
+    /// Takes five seconds at most.
+    ///
+    /// @param whom the others are not asked
+    public CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> ask(
+            MetadataImage image, Observed observed, Predicate<BrokerId> whom) {
+        return inquiry.ask(
+                image,
+                whom,
+                () -> own.of(observed),
+                (service, broker) -> service.observeBroker(ObserveBrokerRequest.newBuilder()
+                        .setCaller(identity.callerTo(broker))
+                        .setObserved(observed)
+                        .build()));
+    }
+
+    /// Starts a scrub at each broker that does not know its id yet, and collects the progress.
+    ///
+    /// @param replicas the topic's partitions that each broker is to read
+    public CompletableFuture<BrokerFanOut.Answers<BrokerScrub>> scrub(
+            MetadataImage image, UUID id, TopicId topic, Map<BrokerId, List<Integer>> replicas) {
+        return inquiry.ask(
+                image,
+                replicas::containsKey,
+                () -> own.scrub(id, topic, replicas.getOrDefault(identity.nodeId(), List.of())),
+                (service, broker) -> service.scrubReplicas(ScrubReplicasRequest.newBuilder()
+                                .setCaller(identity.callerTo(broker))
+                                .setScrubId(ByteString.copyFrom(new TopicId(id).toBytes()))
+                                .setTopicId(ByteString.copyFrom(topic.toBytes()))
+                                .addAllPartitions(replicas.getOrDefault(broker, List.of()))
+                                .build())
+                        .getScrub());
+    }
+
+    /// As [#ask] of all brokers, for people who look at them: however many there are, the brokers are asked once in
+    /// a second.
+    public CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> askAll(
+            MetadataImage image, Observed observed) {
+        var asked = latest.compute(
+                observed,
+                (_, known) -> known != null && known.isFresh()
+                        ? known
+                        : new Asked(System.nanoTime(), ask(image, observed, _ -> true)));
+        return asked.answers.copy();
+    }
+}

@@ -1,0 +1,106 @@
+package io.weirlog.server.status;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.coordinator.Coordinators;
+import io.weirlog.server.partition.DiskReserve;
+import io.weirlog.server.partition.TopicLookup;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+
+/// What this broker says of itself to whoever asks for the cluster's health, or for the most complete log.
+public final class BrokerReporter {
+    /// More than two logs can differ by, unless leaders change faster than records come.
+    private static final int EPOCHS_MAX = 64;
+
+    private final BrokerId self;
+    private final ReplicaManager partitions;
+    private final DiskReserve reserve;
+    private final Coordinators<?, ?> groups;
+    private final ReplicaReporter replicas;
+    private final VitalsReader vitals;
+
+    /// @param appends what became of the latest ones
+    public BrokerReporter(
+            TopicLookup topics,
+            ReplicaManager partitions,
+            DiskReserve reserve,
+            Coordinators<?, ?> groups,
+            ReplicaReporter.Appends appends,
+            MeterRegistry registry) {
+        this.self = topics.self();
+        this.partitions = partitions;
+        this.reserve = reserve;
+        this.groups = groups;
+        this.replicas = new ReplicaReporter(topics, partitions, appends);
+        this.vitals = new VitalsReader(registry, topics, partitions);
+    }
+
+    BrokerReport of(Collection<TopicPartition> asked) {
+        var logs = new HashMap<TopicPartition, LogEnd>();
+        for (var id : asked) {
+            partitions.view(id).flatMap(BrokerReporter::log).ifPresent(log -> logs.put(id, end(log)));
+        }
+        var since = new HashMap<String, Instant>();
+        var full = new ArrayList<String>();
+        reserve.fullFolders().forEach((folder, time) -> {
+            full.add(folder.toString());
+            time.ifPresent(at -> since.put(folder.toString(), at));
+        });
+        var failed = new ArrayList<String>();
+        var failedAt = partitions.directoriesFailedAtMillis();
+        partitions
+                .dataDirectories()
+                .forEach((folder, reason) -> reason.ifPresent(cause -> {
+                    var text = folder + ": " + cause;
+                    failed.add(text);
+                    Optional.ofNullable(failedAt.get(folder))
+                            .ifPresent(millis -> since.put(text, Instant.ofEpochMilli(millis)));
+                }));
+        var loading = groups.loading();
+        return new BrokerReport(
+                self,
+                logs,
+                full,
+                failed,
+                loading.partitions(),
+                loading.since(),
+                since,
+                replicas.of(asked),
+                vitals.now());
+    }
+
+    static Optional<PartitionLog> log(PartitionView view) {
+        return switch (view) {
+            case PartitionView.Leading leading -> Optional.of(leading.log());
+            case PartitionView.Following following -> Optional.of(following.log());
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
+        };
+    }
+
+    private LogEnd end(PartitionLog log) {
+        return new LogEnd(self, log.logStartOffset().value(), log.logEndOffset().value(), epochs(log));
+    }
+
+    private static List<LogEnd.EpochEnd> epochs(PartitionLog log) {
+        var epochs = new ArrayList<LogEnd.EpochEnd>();
+        var next = log.latestEpoch();
+        while (next.isPresent() && epochs.size() < EPOCHS_MAX) {
+            var end = log.endOffsetForEpoch(next.get());
+            epochs.add(new LogEnd.EpochEnd(end.epoch().value(), end.endOffset().value()));
+            var earliest = log.earliestEpoch();
+            next = earliest.filter(first -> end.epoch().isAfter(first))
+                    .map(_ -> new LeaderEpoch(end.epoch().value() - 1));
+        }
+        return epochs;
+    }
+}

@@ -1,0 +1,145 @@
+package io.weirlog.server.status;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.DescribeBrokerRequest;
+import io.weirlog.internal.v1.DescribeBrokerResponse;
+import io.weirlog.internal.v1.LogOutline;
+import io.weirlog.internal.v1.LogRef;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.peer.NodeIdentity;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// Asks all brokers in service how they are doing, at the same time.
+public final class BrokerReports {
+    static final int LOGS_MAX = 1_000;
+
+    private final NodeIdentity identity;
+    private final BrokerReporter own;
+    private final BrokerFanOut inquiry;
+
+    public BrokerReports(NodeIdentity identity, BrokerReporter own, BrokerFanOut inquiry) {
+        this.identity = identity;
+        this.own = own;
+        this.inquiry = inquiry;
+    }
+
+    /// What came of it.
+    ///
+    /// @param silent in service, as the metadata say, but without an answer
+    public record Answers(List<BrokerReport> reports, List<BrokerId> silent) {
+        public Answers {
+            reports = List.copyOf(reports);
+            silent = List.copyOf(silent);
+        }
+
+        /// What that broker has said, if it has.
+        public Optional<BrokerReport> of(BrokerId broker) {
+            return reports.stream()
+                    .filter(report -> report.broker().equals(broker))
+                    .findFirst();
+        }
+
+        /// What that broker has said of its replica, if there was anything to tell.
+        public Optional<ReplicaReport> replica(BrokerId broker, TopicPartition id) {
+            return of(broker)
+                    .flatMap(report -> Optional.ofNullable(report.replicas().get(id)));
+        }
+
+        /// The logs of a partition's replicas, the most complete first; of equal ones the preferred leader's.
+        public List<LogEnd> logs(TopicPartition id, List<BrokerId> replicas) {
+            return replicas.stream()
+                    .flatMap(replica -> reports.stream()
+                            .filter(report -> report.broker().equals(replica))
+                            .flatMap(report -> Optional.ofNullable(report.logs().get(id)).stream()))
+                    .sorted(LogEnd.MOST_COMPLETE_FIRST)
+                    .toList();
+        }
+    }
+
+    /// Takes five seconds at most.
+    ///
+    /// @param logs at most [#LOGS_MAX] are asked for
+    public CompletableFuture<Answers> ask(MetadataImage image, Collection<TopicPartition> logs) {
+        var asked = logs.stream().limit(LOGS_MAX).toList();
+        return inquiry.ask(image, _ -> true, () -> own.of(asked), (service, broker) -> {
+                    var request = DescribeBrokerRequest.newBuilder().setCaller(identity.callerTo(broker));
+                    asked.forEach(id -> request.addLogs(ref(id)));
+                    return report(broker, service.describeBroker(request.build()));
+                })
+                .thenApply(answers -> new Answers(List.copyOf(answers.given().values()), answers.silent()));
+    }
+
+    // As they are sent.
+
+    private static LogRef ref(TopicPartition id) {
+        return LogRef.newBuilder()
+                .setTopicId(UnsafeByteOperations.unsafeWrap(id.topicId().toBytes()))
+                .setPartition(id.partition())
+                .build();
+    }
+
+    static DescribeBrokerResponse response(BrokerReport report) {
+        var response = DescribeBrokerResponse.newBuilder()
+                .addAllFullDirectories(report.fullDirectories())
+                .addAllFailedDirectories(report.failedDirectories())
+                .setLoadingGroupPartitions(report.loadingGroupPartitions())
+                .setLoadingMillis(report.loadingSince().toMillis())
+                .setVitals(report.vitals().message());
+        report.directoriesSince()
+                .forEach((text, since) -> response.putDirectoriesSinceMillis(text, since.toEpochMilli()));
+        report.replicas().forEach((id, replica) -> response.addReplicas(ReplicaReports.message(ref(id), replica)));
+        report.logs().forEach((id, end) -> {
+            var log = LogOutline.newBuilder()
+                    .setLog(ref(id))
+                    .setStartOffset(end.startOffset())
+                    .setEndOffset(end.endOffset());
+            end.epochs()
+                    .forEach(epoch ->
+                            log.addEpochsBuilder().setEpoch(epoch.epoch()).setEndOffset(epoch.endOffset()));
+            response.addLogs(log);
+        });
+        return response.build();
+    }
+
+    private static BrokerReport report(BrokerId broker, DescribeBrokerResponse response) {
+        var logs = new HashMap<TopicPartition, LogEnd>();
+        for (var log : response.getLogsList()) {
+            BrokerApi.partition(log.getLog())
+                    .ifPresent(id -> logs.put(
+                            id,
+                            new LogEnd(
+                                    broker,
+                                    log.getStartOffset(),
+                                    log.getEndOffset(),
+                                    log.getEpochsList().stream()
+                                            .map(epoch -> new LogEnd.EpochEnd(epoch.getEpoch(), epoch.getEndOffset()))
+                                            .toList())));
+        }
+        var since = new HashMap<String, Instant>();
+        response.getDirectoriesSinceMillisMap()
+                .forEach((text, millis) -> since.put(text, Instant.ofEpochMilli(millis)));
+        var replicas = new HashMap<TopicPartition, ReplicaReport>();
+        response.getReplicasList()
+                .forEach(replica -> BrokerApi.partition(replica.getLog())
+                        .ifPresent(id -> replicas.put(id, ReplicaReports.read(replica))));
+        return new BrokerReport(
+                broker,
+                logs,
+                response.getFullDirectoriesList(),
+                response.getFailedDirectoriesList(),
+                response.getLoadingGroupPartitions(),
+                Duration.ofMillis(response.getLoadingMillis()),
+                since,
+                replicas,
+                Vitals.of(response.getVitals()));
+    }
+}

@@ -1,0 +1,128 @@
+package io.weirlog.server.status;
+
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.util.Timestamps;
+import io.weirlog.common.TopicId;
+import io.weirlog.internal.v1.ObserveBrokerResponse;
+import io.weirlog.internal.v1.Observed;
+import io.weirlog.internal.v1.TopicObservation;
+import io.weirlog.log.ScrubFinding;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.metrics.TopicRates;
+import io.weirlog.server.partition.DiskReserve;
+import io.weirlog.server.request.ConnectedClients;
+import io.weirlog.v1.BrokerScrub;
+import io.weirlog.v1.ConnectedClient;
+import io.weirlog.v1.DataDirectory;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// What this broker measures now, for people who watch the cluster.
+public final class LocalObservations {
+    private static final int CLIENTS_MAX = 1_000;
+
+    private final ReplicaManager partitions;
+    private final DiskReserve reserve;
+    private final TopicRates rates;
+    private final ConnectedClients clients;
+
+    public LocalObservations(
+            ReplicaManager partitions, DiskReserve reserve, TopicRates rates, ConnectedClients clients) {
+        this.partitions = partitions;
+        this.reserve = reserve;
+        this.rates = rates;
+        this.clients = clients;
+    }
+
+    ObserveBrokerResponse of(Observed observed) {
+        var response = ObserveBrokerResponse.newBuilder();
+        switch (observed) {
+            case OBSERVED_DIRECTORIES -> directories(response);
+            case OBSERVED_CLIENTS ->
+                clients.groups(CLIENTS_MAX).stream()
+                        .map(LocalObservations::client)
+                        .forEach(response::addClients);
+            case OBSERVED_TOPICS -> topics(response);
+            case OBSERVED_UNSPECIFIED, UNRECOGNIZED -> {}
+        }
+        return response.build();
+    }
+
+    /// See [io.weirlog.replication.scrub.Scrubber#request].
+    BrokerScrub scrub(UUID id, TopicId topic, List<Integer> numbers) {
+        var progress = partitions.scrubber().request(id, topic, numbers);
+        var scrub = BrokerScrub.newBuilder()
+                .setReplicasLeft(progress.replicasLeft())
+                .setReadBytes(progress.readBytes())
+                .setDamageTotal(progress.findingCount())
+                .addAllUnreadPartitions(progress.unread());
+        progress.findings()
+                .forEach(finding -> scrub.addDamageBuilder()
+                        .setPartition(finding.partition())
+                        .setBaseOffset(finding.found().offsets().from().value())
+                        .setNextOffset(finding.found().offsets().to().value())
+                        .setIndexOnly(finding.found().kind() == ScrubFinding.Kind.INDEX)
+                        .setMessage(finding.found().problem()));
+        return scrub.build();
+    }
+
+    private void directories(ObserveBrokerResponse.Builder response) {
+        var rooms = reserve.rooms().stream().collect(Collectors.toMap(DiskReserve.Room::folder, Function.identity()));
+        partitions.dataDirectories().forEach((folder, failure) -> {
+            var directory = DataDirectory.newBuilder()
+                    .setPath(folder.toString())
+                    .setTotalBytes(folder.toFile().getTotalSpace())
+                    .setFailure(failure.orElse(""));
+            room(rooms, folder, directory);
+            partitions
+                    .scrubber()
+                    .stats(folder)
+                    .completedMillis()
+                    .ifPresent(millis -> directory.setScrubTime(Timestamps.fromMillis(millis)));
+            response.addDirectories(directory);
+        });
+    }
+
+    private static void room(Map<Path, DiskReserve.Room> rooms, Path folder, DataDirectory.Builder directory) {
+        var room = rooms.get(folder);
+        if (room != null) {
+            directory.setUsableBytes(room.usableBytes()).setFull(room.full());
+            if (Double.isFinite(room.hoursToFull())) {
+                directory.setHoursToFull(room.hoursToFull());
+            }
+        }
+    }
+
+    private static ConnectedClient client(ConnectedClients.Group group) {
+        return ConnectedClient.newBuilder()
+                .setListener(group.listener())
+                .setHost(group.host())
+                .setClientId(group.clientId())
+                .setPrincipal(group.principal())
+                .setConnections(group.connections())
+                .setConnectTime(Timestamps.fromMillis(group.since().toEpochMilli()))
+                .build();
+    }
+
+    private void topics(ObserveBrokerResponse.Builder response) {
+        var topics = new HashMap<TopicId, TopicObservation.Builder>();
+        Function<TopicId, TopicObservation.Builder> created =
+                id -> TopicObservation.newBuilder().setTopicId(UnsafeByteOperations.unsafeWrap(id.toBytes()));
+        partitions.ledBytes().forEach((id, bytes) -> {
+            if (bytes > 0) {
+                topics.computeIfAbsent(id, created).setSizeBytes(bytes);
+            }
+        });
+        rates.now()
+                .forEach((id, rate) -> topics.computeIfAbsent(id, created)
+                        .setRecordsWrittenPerSecond(rate.recordsWritten())
+                        .setBytesWrittenPerSecond(rate.bytesWritten())
+                        .setBytesReadPerSecond(rate.bytesRead()));
+        topics.values().forEach(response::addTopics);
+    }
+}

@@ -1,0 +1,98 @@
+package io.weirlog.server.status;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.DescribeNodeRequest;
+import io.weirlog.internal.v1.NodeServiceGrpc;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.BuildInfo;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.controller.Controllers;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.peer.NodeIdentity;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks all nodes which version they run. The metadata do not tell: it would take a newer feature level to put it
+/// there, and the versions are asked for while the nodes still differ.
+public final class NodeVersions {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeVersions.class);
+    /// The only version that cannot be asked.
+    private static final String FIRST = "0.1.0";
+
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
+    private final NodeIdentity identity;
+    private final Controllers controllers;
+    private final NodeConnections connections;
+    private final Executor executor;
+
+    /// @param executor may be blocked
+    public NodeVersions(
+            NodeIdentity identity, Controllers controllers, NodeConnections connections, Executor executor) {
+        this.identity = identity;
+        this.controllers = controllers;
+        this.connections = connections;
+        this.executor = executor;
+    }
+
+    /// Of all brokers and controllers that answer, by their ids. Completes normally.
+    public CompletableFuture<Map<BrokerId, String>> ask(MetadataImage image) {
+        var nodes = new TreeMap<>(controllers.addresses());
+        for (var broker : image.brokers()) {
+            var address = broker.endpoints().get(ListenerNames.INTERNAL);
+            if (address != null) {
+                nodes.put(broker.id(), address);
+            }
+        }
+        var answers = new HashMap<BrokerId, CompletableFuture<Optional<String>>>();
+        nodes.forEach((node, address) -> answers.put(
+                node,
+                CompletableFuture.supplyAsync(() -> ask(node, address), executor)
+                        .exceptionally(failure -> {
+                            LOG.warn("node {} could not be asked for its version", node, failure);
+                            return Optional.empty();
+                        })));
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenApply(_ -> {
+                    var versions = new TreeMap<BrokerId, String>();
+                    answers.forEach((node, answer) -> answer.join().ifPresent(version -> versions.put(node, version)));
+                    return versions;
+                });
+    }
+
+    private Optional<String> ask(BrokerId node, Endpoint address) {
+        if (node.equals(identity.nodeId())) {
+            return Optional.of(BuildInfo.VERSION);
+        }
+        var request = DescribeNodeRequest.newBuilder()
+                .setCaller(identity.callerTo(node))
+                .build();
+        try {
+            connections.retryNow(address);
+            return Optional.of(NodeServiceGrpc.newBlockingStub(connections.channel(address))
+                    .withDeadlineAfter(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .describeNode(request)
+                    .getVersion());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return Optional.of(FIRST);
+            }
+            LOG.debug("node {} does not tell its version", node, e);
+            return Optional.empty();
+        } catch (IllegalStateException e) {
+            LOG.debug("this node stops", e);
+            return Optional.empty();
+        }
+    }
+}

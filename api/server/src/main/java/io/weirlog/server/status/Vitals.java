@@ -1,0 +1,97 @@
+package io.weirlog.server.status;
+
+import io.weirlog.internal.v1.BrokerVitals;
+import java.util.List;
+import java.util.Map;
+
+/// What a broker's metrics show that alerts look at. 0 stands for what is not known.
+///
+/// @param liveBytes of the heap, after the last collection that looked at all of it
+/// @param uncleanableLogs are not compacted, since that failed
+/// @param refusedInputs what other brokers sent that makes no sense: how often since the start, by kind, of those that
+///     came lately
+/// @param lateDirectories whose disk counts as failed for now, with the longest wait lately in milliseconds
+/// @param scrubAges the seconds since the scrubber last read each data directory whole
+public record Vitals(
+        long openFiles,
+        long openFilesMax,
+        long liveBytes,
+        long liveBytesMax,
+        int uncleanableLogs,
+        Map<String, Long> refusedInputs,
+        List<Room> rooms,
+        Map<String, Long> lateDirectories,
+        Map<String, Long> scrubAges) {
+    public static final Vitals UNKNOWN = of(BrokerVitals.getDefaultInstance());
+
+    /// @param hoursToFull infinite if the disk does not fill
+    /// @param largestTopics with their bytes there; empty while there is much room
+    /// @param strayBytes the size of the partition directories that were put aside
+    public record Room(
+            String directory,
+            long usableBytes,
+            long totalBytes,
+            double hoursToFull,
+            Map<String, Long> largestTopics,
+            long strayBytes) {
+        public Room {
+            largestTopics = Map.copyOf(largestTopics);
+        }
+
+        /// Whose records take most of the disk, the largest first.
+        public List<String> topics() {
+            return largestTopics.entrySet().stream()
+                    .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+    }
+
+    public Vitals {
+        refusedInputs = Map.copyOf(refusedInputs);
+        rooms = List.copyOf(rooms);
+        lateDirectories = Map.copyOf(lateDirectories);
+        scrubAges = Map.copyOf(scrubAges);
+    }
+
+    static Vitals of(BrokerVitals message) {
+        return new Vitals(
+                message.getOpenFiles(),
+                message.getOpenFilesMax(),
+                message.getLiveBytes(),
+                message.getLiveBytesMax(),
+                message.getUncleanableLogs(),
+                message.getRefusedInputsMap(),
+                message.getRoomsList().stream()
+                        .map(room -> new Room(
+                                room.getDirectory(),
+                                room.getUsableBytes(),
+                                room.getTotalBytes(),
+                                room.getHoursToFull(),
+                                room.getLargestTopicsMap(),
+                                room.getStrayBytes()))
+                        .toList(),
+                message.getLateDirectoriesMap(),
+                message.getScrubAgesMap());
+    }
+
+    BrokerVitals message() {
+        var message = BrokerVitals.newBuilder()
+                .setOpenFiles(openFiles)
+                .setOpenFilesMax(openFilesMax)
+                .setLiveBytes(liveBytes)
+                .setLiveBytesMax(liveBytesMax)
+                .setUncleanableLogs(uncleanableLogs)
+                .putAllRefusedInputs(refusedInputs)
+                .putAllLateDirectories(lateDirectories)
+                .putAllScrubAges(scrubAges);
+        rooms.forEach(room -> message.addRoomsBuilder()
+                .setDirectory(room.directory())
+                .setUsableBytes(room.usableBytes())
+                .setTotalBytes(room.totalBytes())
+                .setHoursToFull(room.hoursToFull())
+                .putAllLargestTopics(room.largestTopics())
+                .setStrayBytes(room.strayBytes()));
+        return message.build();
+    }
+}

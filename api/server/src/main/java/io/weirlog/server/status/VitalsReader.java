@@ -1,0 +1,132 @@
+package io.weirlog.server.status;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.partition.BadInput;
+import io.weirlog.server.partition.TopicLookup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// Reads the meters that alerts are about, so that whoever asks why one fired sees the same numbers.
+final class VitalsReader {
+    /// With more left than that, and for longer, nobody asks which topics are large.
+    private static final double ROOMY = 0.4;
+
+    private static final double HOURS_MIN = 24;
+    private static final int TOPICS_MAX = 3;
+    /// Who looks for the cause of an alert comes within that time.
+    private static final Duration REFUSED_LATELY = Duration.ofHours(1);
+
+    private final MeterRegistry registry;
+    private final TopicLookup topics;
+    private final ReplicaManager partitions;
+
+    VitalsReader(MeterRegistry registry, TopicLookup topics, ReplicaManager partitions) {
+        this.registry = registry;
+        this.topics = topics;
+        this.partitions = partitions;
+    }
+
+    Vitals now() {
+        return new Vitals(
+                (long) value("process.files.open", 0),
+                (long) value("process.files.max", 0),
+                (long) value("jvm.gc.live.data.size", 0),
+                (long) value("jvm.gc.max.data.size", 0),
+                partitions.cleanerStats().uncleanableLogs(),
+                refused(),
+                rooms(),
+                lateDirectories(),
+                scrubAges());
+    }
+
+    private Map<String, Long> scrubAges() {
+        var ages = new HashMap<String, Long>();
+        for (var gauge : registry.find("weirlog.scrub.age.seconds").gauges()) {
+            var directory = gauge.getId().getTag("directory");
+            if (directory != null) {
+                ages.put(directory, (long) gauge.value());
+            }
+        }
+        return ages;
+    }
+
+    private Map<String, Long> lateDirectories() {
+        var late = new HashMap<String, Long>();
+        for (var gauge : registry.find("weirlog.disk.late").gauges()) {
+            var directory = gauge.getId().getTag("directory");
+            if (directory != null && gauge.value() > 0) {
+                late.put(directory, Math.round(1e3 * value("weirlog.disk.delay.seconds", 0, "directory", directory)));
+            }
+        }
+        return late;
+    }
+
+    private Map<String, Long> refused() {
+        var stats = partitions.replicationStats();
+        var refused = new HashMap<String, Long>();
+        for (var kind : BadInput.values()) {
+            if (stats.refusedWithin(kind, REFUSED_LATELY)) {
+                refused.put(kind.name().toLowerCase(Locale.ROOT), stats.refused(kind));
+            }
+        }
+        return refused;
+    }
+
+    private List<Vitals.Room> rooms() {
+        var rooms = new ArrayList<Vitals.Room>();
+        for (var gauge : registry.find("weirlog.data.directory.total.bytes").gauges()) {
+            var directory = gauge.getId().getTag("directory");
+            var totalBytes = gauge.value();
+            // A failed disk has no size.
+            if (directory != null && totalBytes > 0) {
+                var usableBytes = value("weirlog.data.directory.usable.bytes", totalBytes, "directory", directory);
+                var hours =
+                        value("weirlog.data.directory.hours.to.full", Double.POSITIVE_INFINITY, "directory", directory);
+                rooms.add(new Vitals.Room(
+                        directory,
+                        (long) usableBytes,
+                        (long) totalBytes,
+                        hours,
+                        usableBytes < ROOMY * totalBytes || hours < HOURS_MIN ? largestTopics(directory) : Map.of(),
+                        (long) value("weirlog.data.directory.stray.bytes", 0, "directory", directory)));
+            }
+        }
+        return rooms;
+    }
+
+    /// @param otherwise if there is no such meter here, or it has nothing to say
+    private double value(String name, double otherwise, String... tags) {
+        return registry.find(name).tags(tags).gauges().stream()
+                .mapToDouble(Gauge::value)
+                .filter(value -> !Double.isNaN(value))
+                .findFirst()
+                .orElse(otherwise);
+    }
+
+    private Map<String, Long> largestTopics(String directory) {
+        var image = topics.image();
+        var sizes = new HashMap<String, Long>();
+        for (var id : partitions.ids()) {
+            partitions
+                    .view(id)
+                    .flatMap(BrokerReporter::log)
+                    .filter(log -> ReplicaReporter.folder(log).equals(directory))
+                    .ifPresent(log -> image.topic(id.topicId())
+                            .map(TopicImage::name)
+                            .ifPresent(topic -> sizes.merge(topic, log.sizeBytes(), Long::sum)));
+        }
+        return sizes.entrySet().stream()
+                .filter(topic -> topic.getValue() > 0)
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(TOPICS_MAX)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+}

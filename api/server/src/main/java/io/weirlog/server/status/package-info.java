@@ -1,0 +1,4 @@
+@NullMarked
+package io.weirlog.server.status;
+
+import org.jspecify.annotations.NullMarked;

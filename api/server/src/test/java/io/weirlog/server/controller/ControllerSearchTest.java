@@ -1,0 +1,177 @@
+package io.weirlog.server.controller;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.BrokerStanding;
+import io.weirlog.internal.v1.ControllerServiceGrpc;
+import io.weirlog.internal.v1.FollowMetadataRequest;
+import io.weirlog.internal.v1.FollowMetadataResponse;
+import io.weirlog.internal.v1.HeartbeatRequest;
+import io.weirlog.internal.v1.HeartbeatResponse;
+import io.weirlog.metadata.LocalFeed;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.tls.NodeTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// How a node that is no controller finds one that can tell it something.
+@Timeout(60)
+class ControllerSearchTest {
+    private static final NodeIdentity BROKER = new NodeIdentity("cluster", new BrokerId(9));
+
+    /// Tells what its own feed has, and takes every broker for one in service.
+    private static final class Telling extends ControllerServiceGrpc.ControllerServiceImplBase
+            implements AutoCloseable {
+        private final LocalFeed feed = new LocalFeed();
+        private final FeedServer feeds;
+        private final Server server;
+        private final AtomicInteger streams = new AtomicInteger();
+        private final AtomicInteger heartbeats = new AtomicInteger();
+        private volatile int intervalMillis = 100;
+        private MetadataState state = MetadataState.EMPTY;
+
+        /// @param informed whether it hears from the active controller
+        Telling(boolean informed) throws IOException {
+            feeds = new FeedServer(feed, () -> informed);
+            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .addService(this)
+                    .build()
+                    .start();
+        }
+
+        Endpoint address() {
+            return new Endpoint("127.0.0.1", server.getPort());
+        }
+
+        /// Lets the metadata know a controller.
+        void register(int id, Endpoint address) {
+            var command = new MetadataCommand.RegisterController(
+                    new RequestId(UUID.randomUUID()),
+                    new BrokerId(id),
+                    UUID.randomUUID(),
+                    Map.of(Controllers.INTERNAL_LISTENER, address),
+                    FeatureRange.SUPPORTED);
+            var applied = MetadataMachine.apply(state, state.index() + 1, command);
+            state = applied.state();
+            feed.publish(state, applied.events());
+        }
+
+        @Override
+        public void followMetadata(FollowMetadataRequest request, StreamObserver<FollowMetadataResponse> response) {
+            feeds.follow(request.getKnownIndex(), (ServerCallStreamObserver<FollowMetadataResponse>) response);
+        }
+
+        @Override
+        public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatResponse> response) {
+            streams.incrementAndGet();
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(HeartbeatRequest request) {
+                    heartbeats.incrementAndGet();
+                    response.onNext(HeartbeatResponse.newBuilder()
+                            .setStanding(BrokerStanding.newBuilder().setNextHeartbeatMillis(intervalMillis))
+                            .build());
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    // The broker has gone.
+                }
+
+                @Override
+                public void onCompleted() {
+                    response.onCompleted();
+                }
+            };
+        }
+
+        @Override
+        public void close() {
+            server.shutdownNow();
+            feeds.close();
+            feed.close();
+        }
+    }
+
+    private static NodeConnections connections() {
+        return new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run);
+    }
+
+    private static Controllers controllers(Map<BrokerId, Endpoint> known) {
+        return new Controllers(BROKER.nodeId(), known, Optional.empty());
+    }
+
+    /// It answers, and has no news.
+    @Test
+    void aControllerThatIsCutOffFromTheOthersIsLeft() throws Exception {
+        try (var first = new Telling(true);
+                var cutOff = new Telling(false);
+                var connections = connections()) {
+            var controllers = controllers(Map.of(new BrokerId(1), first.address(), new BrokerId(2), cutOff.address()));
+            first.register(1, first.address());
+            cutOff.register(1, first.address());
+            try (var feed = new RemoteFeed(BROKER, controllers, connections, new LocalFeed())) {
+                await(() -> feed.image().index() == 1);
+                first.register(2, cutOff.address());
+                await(() -> feed.image().index() == 2);
+            }
+        }
+    }
+
+    /// With `broker.session.timeout.ms=600000` it wants to hear of a broker every 100 s.
+    @Test
+    void aControllerThatAsksForFewHeartbeatsIsNotLeft() throws Exception {
+        try (var controller = new Telling(true);
+                var connections = connections()) {
+            controller.intervalMillis = 100_000;
+            var controllers = controllers(Map.of(new BrokerId(1), controller.address()));
+            try (var _ = new BrokerLifecycleManager(
+                    BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), () -> 0)) {
+                await(() -> controller.heartbeats.get() >= 4);
+                assertEquals(1, controller.streams.get());
+            }
+        }
+    }
+
+    @Test
+    void aSearchThatFailsGoesOn() throws Exception {
+        try (var controller = new Telling(true);
+                var connections = connections()) {
+            var controllers = controllers(Map.of());
+            try (var feed = new RemoteFeed(BROKER, controllers, connections, new LocalFeed());
+                    var life = new BrokerLifecycleManager(
+                            BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), () -> 0)) {
+                // Nobody can be asked for some looks of both.
+                life.awaitInService(Duration.ofMillis(500));
+                controller.register(1, controller.address());
+                controllers.onSnapshot(controller.feed.image());
+                await(() -> feed.image().index() == 1);
+                assertTrue(life.awaitInService(Duration.ofSeconds(20)));
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.weirlog.server.controller;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.HeartbeatResponse;
+import io.weirlog.metadata.LocalFeed;
+import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.controller.BrokerLiveness;
+import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class ControllerTest {
+    private static final BrokerLiveness.Times TIMES = new BrokerLiveness.Times(600, 100, 20);
+    private static final BrokerId BROKER = new BrokerId(2);
+
+    private static RequestId request() {
+        return new RequestId(UUID.randomUUID());
+    }
+
+    private static MetadataCommand register(boolean fenced) {
+        return new MetadataCommand.RegisterBroker(
+                request(),
+                BROKER,
+                UUID.randomUUID(),
+                Optional.empty(),
+                Map.of("client", new Endpoint("broker-2", 7171)),
+                fenced,
+                Optional.empty(),
+                List.of(),
+                FeatureRange.SUPPORTED);
+    }
+
+    @Test
+    @Timeout(30)
+    void aLostAnswerDoesNotKeepADeadBrokerInService() {
+        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(false));
+        var proposals = new AtomicInteger();
+        try (var feed = new LocalFeed()) {
+            feed.publish(registered.state(), registered.events());
+            try (var _ = new Controller(
+                    () -> new QuorumRole.Active(1),
+                    _ -> {
+                        proposals.incrementAndGet();
+                        return new CompletableFuture<>();
+                    },
+                    feed,
+                    TIMES,
+                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                await(() -> proposals.get() >= 2);
+            }
+        }
+    }
+
+    @Test
+    @Timeout(30)
+    void aCancelledDrainDoesNotPutADeadBrokerIntoService() {
+        var epoch = new BrokerEpoch(1);
+        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(true));
+        var drained =
+                MetadataMachine.apply(registered.state(), 2, new MetadataCommand.DrainBroker(request(), BROKER, epoch));
+        var proposals = new AtomicInteger();
+        try (var feed = new LocalFeed()) {
+            feed.publish(registered.state(), registered.events());
+            feed.publish(drained.state(), drained.events());
+            try (var controller = new Controller(
+                    () -> new QuorumRole.Active(1),
+                    _ -> {
+                        proposals.incrementAndGet();
+                        return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));
+                    },
+                    feed,
+                    TIMES,
+                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
+                var answer = controller.submit(CommandCodec.encode(cancel)).join();
+                assertEquals(0, proposals.get());
+                assertEquals(new Submission.Answered(new MetadataReply.Done(2)), answer);
+            }
+        }
+    }
+
+    @Test
+    @Timeout(30)
+    void aDeferredCancelDoesNotUndoALaterDrain() {
+        var epoch = new BrokerEpoch(1);
+        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(true));
+        var drained =
+                MetadataMachine.apply(registered.state(), 2, new MetadataCommand.DrainBroker(request(), BROKER, epoch));
+        var again = CommandCodec.encode(new MetadataCommand.DrainBroker(request(), BROKER, epoch));
+        var areDrains = new CopyOnWriteArrayList<Boolean>();
+        var busy = new Object();
+        try (var feed = new LocalFeed()) {
+            feed.publish(registered.state(), registered.events());
+            feed.publish(drained.state(), drained.events());
+            var incarnation = feed.image().broker(BROKER).orElseThrow().incarnation();
+            try (var controller = new Controller(
+                    () -> {
+                        synchronized (busy) {
+                            return new QuorumRole.Active(1);
+                        }
+                    },
+                    command -> {
+                        areDrains.add(Arrays.equals(command, again));
+                        return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));
+                    },
+                    feed,
+                    TIMES,
+                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
+                var _ = controller.submit(CommandCodec.encode(cancel)).join();
+                // The heartbeat still waits for the controller's thread when the drain comes.
+                synchronized (busy) {
+                    controller
+                            .open(new Unread())
+                            .heard(new Controller.Beat(
+                                    BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE, List.of()));
+                    var _ = controller.submit(again);
+                }
+                await("the cancel and the drain", () -> areDrains.size() == 2);
+                assertEquals(List.of(false, true), areDrains);
+            }
+        }
+    }
+
+    private static final class Unread implements StreamObserver<HeartbeatResponse> {
+        @Override
+        public void onNext(HeartbeatResponse answer) {}
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
+    }
+}

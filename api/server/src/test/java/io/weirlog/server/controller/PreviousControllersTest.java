@@ -1,0 +1,33 @@
+package io.weirlog.server.controller;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class PreviousControllersTest {
+    private final PreviousControllers former = new PreviousControllers(3_000);
+
+    private void active(long fromMillis, long toMillis) {
+        for (long now = fromMillis; now <= toMillis; now += 50) {
+            former.seen(now);
+        }
+    }
+
+    @Test
+    void brokersHaveFoundOneThatWasActiveForLong() {
+        assertFalse(former.wasFound(0));
+        active(1_000, 1_900);
+        assertFalse(former.wasFound(2_000));
+        active(2_500, 10_000);
+        assertTrue(former.wasFound(11_000));
+    }
+
+    @Test
+    void afterAnOutageTheyLookAnew() {
+        active(0, 10_000);
+        assertFalse(former.wasFound(13_000));
+        active(600_000, 600_500);
+        assertFalse(former.wasFound(600_900), "the first one after it was lost at once");
+    }
+}

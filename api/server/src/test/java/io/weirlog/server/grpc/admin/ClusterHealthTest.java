@@ -1,0 +1,162 @@
+package io.weirlog.server.grpc.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.explain.LeaderlessPartitions;
+import io.weirlog.server.explain.Snapshot;
+import io.weirlog.server.explain.TroubleTimes;
+import io.weirlog.server.status.BrokerReport;
+import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.LogEnd;
+import io.weirlog.server.status.Vitals;
+import io.weirlog.v1.HealthProblem;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class ClusterHealthTest {
+    private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
+    private static final BrokerId ONE = new BrokerId(1);
+    private static final BrokerId TWO = new BrokerId(2);
+
+    private final AtomicLong nowNanos = new AtomicLong();
+    private final FlappingReplicas flapping = new FlappingReplicas(nowNanos::get);
+    private MetadataState state = MetadataState.EMPTY;
+
+    @Test
+    void brokersTellWhatTheMetadataDoNotShow() {
+        var troubled = new BrokerReport(
+                ONE,
+                Map.of(),
+                List.of("/data/a"),
+                List.of("/data/b: Input/output error"),
+                3,
+                Duration.ofSeconds(70),
+                Map.of(),
+                Map.of(),
+                Vitals.UNKNOWN);
+        var starting = new BrokerReport(
+                TWO, Map.of(), List.of(), List.of(), 12, Duration.ofSeconds(1), Map.of(), Map.of(), Vitals.UNKNOWN);
+        var answers = new BrokerReports.Answers(List.of(troubled, starting), List.of(new BrokerId(3)));
+        assertEquals(
+                List.of(
+                        "1 data directory is out of service: broker 1: /data/b: Input/output error",
+                        "1 data directory takes no appends, since no more than disk.reserve is left: broker 1:"
+                                + " /data/a",
+                        "1 broker does not serve all consumer groups yet: broker 1: 3 partitions of __offsets, for 70 s",
+                        "1 broker is in service, but did not say how it is doing: broker 3"),
+                messages(answers));
+    }
+
+    @Test
+    void aReplicaThatComesAndGoesIsToldUntilItStays() {
+        var nobody = new BrokerReports.Answers(List.of(), List.of());
+        flapping.onSnapshot(MetadataImage.of(state));
+        follow(new MetadataEvent.TopicCreated(new TopicImage("t", TOPIC, List.of(partition(0, ONE, TWO)), Map.of())));
+        int epoch = 0;
+        for (int i = 1; i < FlappingReplicas.JOINS_MIN; i++) {
+            change(partition(++epoch, ONE));
+            change(partition(++epoch, ONE, TWO));
+        }
+        assertEquals(List.of(), messages(nobody));
+        change(partition(++epoch, ONE));
+        change(partition(++epoch, ONE, TWO));
+        assertEquals(
+                List.of("1 broker has replicas that leave the in-sync sets and join them again and again: broker 2"
+                        + " with 1"),
+                messages(nobody));
+        nowNanos.addAndGet(FlappingReplicas.WINDOW.toNanos() + 1);
+        assertEquals(List.of(), messages(nobody));
+    }
+
+    @Test
+    void theFirstFeatureLevelElectsNobodyWhoLacksWhatAnotherHas() {
+        for (var id : List.of(ONE, TWO)) {
+            follow(new MetadataEvent.BrokerRegistered(new BrokerImage(
+                    id,
+                    new BrokerEpoch(id.value()),
+                    Optional.empty(),
+                    Map.of(),
+                    false,
+                    false,
+                    new UUID(2, id.value()),
+                    List.of(),
+                    FeatureRange.SUPPORTED)));
+        }
+        var nobody = new PartitionImage(0, List.of(ONE, TWO), List.of(), Optional.empty(), new LeaderEpoch(0), 0);
+        follow(new MetadataEvent.TopicCreated(new TopicImage("t", TOPIC, List.of(nobody), Map.of())));
+        var partition = new TopicPartition(TOPIC, 0);
+        assertEquals(
+                Optional.of("t-0: at feature level 1 broker 1 would be elected, without 70 records that broker 2 has."
+                        + " Raise the level with: weirlog cluster upgrade. Or stop broker 1 until broker 2 leads"),
+                loss(partition, 30, 100));
+        assertEquals(Optional.empty(), loss(partition, 100, 30));
+        assertEquals(Optional.empty(), loss(partition, 30, 30));
+    }
+
+    private Optional<String> loss(TopicPartition partition, long endOfOne, long endOfTwo) {
+        var answers = new BrokerReports.Answers(
+                List.of(report(ONE, partition, endOfOne), report(TWO, partition, endOfTwo)), List.of());
+        return LeaderlessPartitions.avoidableLoss(MetadataImage.of(state), List.of(partition), answers);
+    }
+
+    private static BrokerReport report(BrokerId broker, TopicPartition partition, long end) {
+        var log = new LogEnd(broker, 0, end, List.of(new LogEnd.EpochEnd(0, end)));
+        return new BrokerReport(
+                broker,
+                Map.of(partition, log),
+                List.of(),
+                List.of(),
+                0,
+                Duration.ZERO,
+                Map.of(),
+                Map.of(),
+                Vitals.UNKNOWN);
+    }
+
+    private List<String> messages(BrokerReports.Answers answers) {
+        var snapshot = new Snapshot(
+                MetadataImage.of(state),
+                true,
+                Optional.empty(),
+                answers,
+                flapping.count(),
+                TroubleTimes.Known.NOTHING,
+                Map.of(),
+                Map.of());
+        return ClusterHealth.problems(snapshot, Instant.EPOCH).stream()
+                .map(HealthProblem::getMessage)
+                .toList();
+    }
+
+    private void change(PartitionImage partition) {
+        follow(new MetadataEvent.PartitionChanged(TOPIC, "t", partition, Optional.empty()));
+    }
+
+    private void follow(MetadataEvent event) {
+        state = state.followed(state.index() + 1, List.of(event));
+        flapping.onEvents(MetadataImage.of(state), List.of(event));
+    }
+
+    private static PartitionImage partition(int partitionEpoch, BrokerId... inSync) {
+        return new PartitionImage(
+                0, List.of(ONE, TWO), List.of(inSync), Optional.of(ONE), new LeaderEpoch(0), partitionEpoch);
+    }
+}

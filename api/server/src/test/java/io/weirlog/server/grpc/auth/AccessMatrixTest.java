@@ -1,0 +1,269 @@
+package io.weirlog.server.grpc.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AclRule;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ExplainServiceGrpc;
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Each method, called by nobody, by somebody without rights, by somebody who has just those that `docs/security.md`
+/// names, and by somebody who lacks one of them.
+@Timeout(180)
+class AccessMatrixTest {
+    private static final String RESOURCE = "matrix";
+    /// Not what only decides how much an answer tells.
+    private static final Pattern RIGHT = Pattern.compile("(, or )?([A-Z_]{4,}) (?:some )?(every )?"
+            + "(topic|group|cluster|transactional id)(?! for each (?:offset|partition))");
+
+    private static final Map<String, MethodDescriptor<?, ?>> METHODS = Stream.of(
+                    ProducerServiceGrpc.getServiceDescriptor(),
+                    ConsumerServiceGrpc.getServiceDescriptor(),
+                    GroupsServiceGrpc.getServiceDescriptor(),
+                    TransactionServiceGrpc.getServiceDescriptor(),
+                    AdminServiceGrpc.getServiceDescriptor(),
+                    ClusterServiceGrpc.getServiceDescriptor(),
+                    QuorumServiceGrpc.getServiceDescriptor(),
+                    AccessServiceGrpc.getServiceDescriptor(),
+                    ExplainServiceGrpc.getServiceDescriptor(),
+                    HealthGrpc.getServiceDescriptor(),
+                    ServerReflectionGrpc.getServiceDescriptor())
+            .flatMap(service -> service.getMethods().stream())
+            .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, Function.identity()));
+
+    @TempDir
+    private Path folder;
+
+    private final Map<Set<Right>, Channel> holders = new HashMap<>();
+    private final List<String> wrong = new ArrayList<>();
+
+    /// @param prefix to all things that begin with the name
+    private record Right(String operation, String type, boolean prefix) {
+        boolean covers(Right other) {
+            return operation.equals(other.operation) && type.equals(other.type) && (prefix || !other.prefix);
+        }
+
+        AclRule rule(String user) {
+            return Callers.rule(
+                            user,
+                            AclOperation.valueOf("ACL_OPERATION_" + operation),
+                            AclResourceType.valueOf("ACL_RESOURCE_TYPE_" + type),
+                            type.equals("CLUSTER") ? "cluster" : RESOURCE)
+                    .toBuilder()
+                    .setPrefix(prefix)
+                    .build();
+        }
+    }
+
+    /// The rights that the text names, each with those that do as well.
+    private static List<List<Right>> needs(String words) {
+        var needs = new ArrayList<List<Right>>();
+        var spelled = words.replace("DESCRIBE that", "DESCRIBE topic, DESCRIBE group, DESCRIBE transactional id");
+        if (spelled.startsWith("a login")) {
+            return needs; // What follows is left out of the answer.
+        }
+        RIGHT.matcher(spelled).results().forEach(found -> {
+            var right = new Right(
+                    found.group(2), found.group(4).toUpperCase(Locale.ROOT).replace(' ', '_'), found.group(3) != null);
+            if (found.group(1) == null) {
+                needs.add(new ArrayList<>());
+            }
+            needs.getLast().add(right);
+        });
+        return needs;
+    }
+
+    /// Somebody with these rights and no others.
+    private Channel holder(Callers node, Set<Right> rights) {
+        return holders.computeIfAbsent(rights, _ -> {
+            var user = "user-" + holders.size();
+            if (!rights.isEmpty()) {
+                node.allow(rights.stream().map(right -> right.rule(user)).toArray(AclRule[]::new));
+            }
+            return node.as(user);
+        });
+    }
+
+    @Test
+    void eachMethodTakesWhatTheDocumentationSays() throws Exception {
+        var rows = documented();
+        assertEquals(
+                RpcRights.table().stream().collect(Collectors.toMap(Rpc::shortName, Rpc::words, (a, _) -> a)),
+                rows,
+                "docs/security.md has: | `Service.Method` | what it takes |");
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            for (var method : METHODS.values()) {
+                check(node, method, Objects.requireNonNull(rows.get(Rpc.shortName(method.getFullMethodName()))));
+            }
+            assertEquals(List.of(), wrong);
+        }
+    }
+
+    private <Q, R> void check(Callers node, MethodDescriptor<Q, R> method, String words) throws Exception {
+        var name = Rpc.shortName(method.getFullMethodName());
+        var marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();
+        var requests = SomeRequest.naming((Message) Objects.requireNonNull(marshaller.getMessagePrototype()), RESOURCE);
+        if (words.equals("nothing")) {
+            served(name + " by nobody", node.channel, method, requests);
+            return;
+        }
+        var needs = needs(words);
+        var all = needs.stream().map(List::getFirst).collect(Collectors.toSet());
+        refused(name + " by nobody", ErrorReason.ERROR_REASON_NOT_LOGGED_IN, node.channel, method, requests);
+        if (!needs.isEmpty() && method.getType().clientSendsOneMessage()) {
+            refused(
+                    name + " without a right",
+                    ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                    holder(node, Set.of()),
+                    method,
+                    requests);
+        }
+        served(name + " with " + all, holder(node, all), method, requests);
+        for (var need : needs) {
+            var others =
+                    all.stream().filter(right -> !right.covers(need.getFirst())).collect(Collectors.toSet());
+            var outcomes = new ArrayList<ErrorReason>();
+            for (var request : requests) {
+                outcomes.add(ask(holder(node, others), method, request));
+            }
+            if (!outcomes.contains(ErrorReason.ERROR_REASON_NOT_ALLOWED)) {
+                wrong.add(name + " does not take " + need.getFirst() + ": " + outcomes);
+            }
+            for (var instead : need.subList(1, need.size())) {
+                var enough = Stream.concat(others.stream(), Stream.of(instead)).collect(Collectors.toSet());
+                served(name + " with " + enough, holder(node, enough), method, requests);
+            }
+        }
+    }
+
+    private void served(String what, Channel channel, MethodDescriptor<?, ?> method, List<Message> requests)
+            throws Exception {
+        for (var request : requests) {
+            var outcome = ask(channel, method, request);
+            if (outcome == ErrorReason.ERROR_REASON_NOT_LOGGED_IN || outcome == ErrorReason.ERROR_REASON_NOT_ALLOWED) {
+                wrong.add(what + ": " + outcome + " for " + request);
+            }
+        }
+    }
+
+    private void refused(
+            String what, ErrorReason why, Channel channel, MethodDescriptor<?, ?> method, List<Message> requests)
+            throws Exception {
+        for (var request : requests) {
+            var outcome = ask(channel, method, request);
+            if (outcome != why) {
+                wrong.add(what + ": " + outcome + " for " + request);
+            }
+        }
+    }
+
+    /// Why the call was refused; `UNSPECIFIED` if it was answered.
+    private static <Q, R> ErrorReason ask(Channel channel, MethodDescriptor<Q, R> method, Message request)
+            throws Exception {
+        var call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS));
+        var outcome = new CompletableFuture<ErrorReason>();
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(R message) {
+                        outcome.complete(ErrorReason.ERROR_REASON_UNSPECIFIED);
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        outcome.complete(Problems.fromThrowable(status.asRuntimeException(trailers))
+                                .getReason());
+                    }
+                },
+                new Metadata());
+        call.request(1);
+        call.sendMessage(method.parseRequest(request.toByteString().newInput()));
+        call.halfClose();
+        try {
+            return outcome.get(30, TimeUnit.SECONDS);
+        } finally {
+            call.cancel("enough", null);
+        }
+    }
+
+    @Test
+    void everyMethodHasARow() {
+        assertEquals(
+                METHODS.keySet().stream().sorted().toList(),
+                RpcRights.table().stream()
+                        .map(Rpc::method)
+                        .filter(method -> !method.contains("v1alpha"))
+                        .sorted()
+                        .toList());
+        assertTrue(METHODS.size() > 50);
+    }
+
+    /// What a node does with each service before it serves any.
+    @Test
+    void aServiceWithoutRowsIsNotServed() {
+        var service = new AdminServiceGrpc.AdminServiceImplBase() {}.bindService();
+        AccessControl.requireRows(List.of(service));
+        var unknown = ServerServiceDefinition.builder("weirlog.v1.NewService")
+                .addMethod(
+                        AdminServiceGrpc.getListTopicsMethod().toBuilder()
+                                .setFullMethodName("weirlog.v1.NewService/ListTopics")
+                                .build(),
+                        (_, _) -> new ServerCall.Listener<>() {})
+                .build();
+        assertThrows(IllegalStateException.class, () -> AccessControl.requireRows(List.of(service, unknown)));
+    }
+
+    private static Map<String, String> documented() throws IOException {
+        var page = Path.of("").toAbsolutePath();
+        while (!Files.exists(page.resolve("docs/security.md"))) {
+            page = Objects.requireNonNull(page.getParent());
+        }
+        return Pattern.compile("^\\| `([A-Z][A-Za-z]+\\.[A-Z][A-Za-z]+)` \\| (.+) \\|$", Pattern.MULTILINE)
+                .matcher(Files.readString(page.resolve("docs/security.md")))
+                .results()
+                .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
+    }
+}

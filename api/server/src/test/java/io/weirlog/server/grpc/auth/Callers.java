@@ -1,0 +1,101 @@
+package io.weirlog.server.grpc.auth;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Duration;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.node.Node;
+import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AclRule;
+import io.weirlog.v1.AlterRulesRequest;
+import io.weirlog.v1.CreateTokenRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/// Calls a node that requires logins, as its super user or as other users. Closing it closes the node.
+final class Callers implements AutoCloseable {
+    final Node node;
+    /// Without a login.
+    final ManagedChannel channel;
+
+    private final TestNode running;
+
+    /// @param running started from [#setup]
+    Callers(TestNode running) {
+        this.running = running;
+        this.node = running.node;
+        this.channel = running.channel;
+    }
+
+    /// A node with that `auth.mode`, which serves records over HTTP too.
+    static NodeSetup setup(Path folder, String mode) throws IOException {
+        return NodeSetup.secured(folder, mode)
+                .with(ConfigKeys.HTTP_PORT, "0")
+                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true");
+    }
+
+    Channel showing(String authorization) {
+        var headers = new Metadata();
+        headers.put(Credentials.HEADER, authorization);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    Channel admin() {
+        return showing("Bearer " + NodeSetup.ADMIN_TOKEN);
+    }
+
+    AccessServiceGrpc.AccessServiceBlockingStub access() {
+        return AccessServiceGrpc.newBlockingStub(admin());
+    }
+
+    /// A token by which somebody is that user for an hour.
+    String token(String user) {
+        var text = "wlt_" + user + "-0123456789abcdef0123456789abcdef";
+        access().createToken(CreateTokenRequest.newBuilder()
+                .setUser(user)
+                .setSha256(ByteString.copyFrom(BrokerAuthenticator.hash(text)))
+                .setLifetime(Duration.newBuilder().setSeconds(3600))
+                .build());
+        return text;
+    }
+
+    Channel as(String user) {
+        return showing("Bearer " + token(user));
+    }
+
+    static AclRule rule(String user, AclOperation operation, AclResourceType type, String name) {
+        return AclRule.newBuilder()
+                .setPrincipal(user)
+                .setOperation(operation)
+                .setResourceType(type)
+                .setResource(name)
+                .build();
+    }
+
+    void allow(AclRule... rules) {
+        access().alterRules(AlterRulesRequest.newBuilder()
+                .addAllAdd(Arrays.asList(rules))
+                .build());
+    }
+
+    void withdraw(AclRule... rules) {
+        access().alterRules(AlterRulesRequest.newBuilder()
+                .addAllRemove(Arrays.asList(rules))
+                .build());
+    }
+
+    @Override
+    public void close() {
+        running.close();
+    }
+}

@@ -1,0 +1,479 @@
+package io.weirlog.server.grpc.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.server.security.ScramClient;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.Assigned;
+import io.weirlog.v1.CommitOffsetsRequest;
+import io.weirlog.v1.ConsumeInitial;
+import io.weirlog.v1.ConsumeRequest;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.CreateUserRequest;
+import io.weirlog.v1.DescribeTopicRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ExplicitPartition;
+import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.GroupSubscription;
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.HeartbeatRequest;
+import io.weirlog.v1.InitTransactionsRequest;
+import io.weirlog.v1.ListTopicsRequest;
+import io.weirlog.v1.LoginRequest;
+import io.weirlog.v1.LoginResponse;
+import io.weirlog.v1.MeasureTopicsRequest;
+import io.weirlog.v1.MemberSubscription;
+import io.weirlog.v1.OffsetCommit;
+import io.weirlog.v1.PasswordMechanism;
+import io.weirlog.v1.PasswordVerifier;
+import io.weirlog.v1.ProduceAppend;
+import io.weirlog.v1.ProduceInitial;
+import io.weirlog.v1.ProduceRequest;
+import io.weirlog.v1.ProduceResponse;
+import io.weirlog.v1.ProducerSequence;
+import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.Record;
+import io.weirlog.v1.RecordList;
+import io.weirlog.v1.RevokeTokenRequest;
+import io.weirlog.v1.TopicMeasure;
+import io.weirlog.v1.TopicPartitions;
+import io.weirlog.v1.TopicRecords;
+import io.weirlog.v1.TopicSummary;
+import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.v1.WriteRequest;
+import io.weirlog.wire.Problems;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the matrix does not reach: streams, lists, passwords, and HTTP.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(60)
+class SecuredCallsTest {
+    @TempDir
+    private static Path folder;
+
+    private Callers node;
+
+    @BeforeAll
+    void start() throws Exception {
+        node = new Callers(Callers.setup(folder, "on").start());
+        for (var topic : List.of("orders", "secrets")) {
+            AdminServiceGrpc.newBlockingStub(node.admin())
+                    .createTopic(CreateTopicRequest.newBuilder().setName(topic).build());
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private static ErrorReason reason(Executable call) {
+        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
+                .getReason();
+    }
+
+    private void allow(String user, AclOperation operation, String topic) {
+        node.allow(Callers.rule(user, operation, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, topic));
+    }
+
+    private static List<String> topics(Channel channel) {
+        return AdminServiceGrpc.newBlockingStub(channel)
+                .listTopics(ListTopicsRequest.newBuilder().setPageSize(1).build())
+                .getTopicsList()
+                .stream()
+                .map(TopicSummary::getName)
+                .toList();
+    }
+
+    /// What comes back on a stream: messages, and in the end an error.
+    private static final class Answers<R> implements StreamObserver<R> {
+        private final BlockingQueue<Object> all = new LinkedBlockingQueue<>();
+
+        @Override
+        public void onNext(R answer) {
+            all.add(answer);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            all.add(Problems.fromThrowable(failure).getReason());
+        }
+
+        @Override
+        public void onCompleted() {
+            all.add("completed");
+        }
+
+        Object next() throws InterruptedException {
+            return Optional.ofNullable(all.poll(20, TimeUnit.SECONDS)).orElse("nothing came");
+        }
+    }
+
+    private void addUser(String name, String password) throws Exception {
+        var mechanism = ScramMechanism.SCRAM_SHA_256;
+        var credential = ScramClient.credential(mechanism, password);
+        node.access()
+                .createUser(CreateUserRequest.newBuilder()
+                        .setName(name)
+                        .addVerifiers(PasswordVerifier.newBuilder()
+                                .setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256)
+                                .setSalt(ByteString.copyFrom(credential.salt().toByteArray()))
+                                .setIterations(credential.iterations())
+                                .setStoredKey(ByteString.copyFrom(
+                                        credential.storedKey().toByteArray()))
+                                .setServerKey(ByteString.copyFrom(
+                                        credential.serverKey().toByteArray())))
+                        .build());
+    }
+
+    @Test
+    void anExchangeGivesATokenForTheCallsThatFollow() throws Exception {
+        addUser("eva", "pencil");
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, login("eva", "wrong"));
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, login("nobody", "pencil"));
+        var token = ((LoginResponse) login("eva", "pencil")).getToken();
+        allow("eva", AclOperation.ACL_OPERATION_DESCRIBE, "orders");
+        assertEquals(List.of("orders"), topics(node.showing("bearer " + token)));
+    }
+
+    private Object login(String user, String password) throws Exception {
+        var answers = new Answers<LoginResponse>();
+        var requests = AccessServiceGrpc.newStub(node.channel).login(answers);
+        var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, user, password, "abc");
+        requests.onNext(LoginRequest.newBuilder()
+                .setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256)
+                .setMessage(ByteString.copyFrom(client.first()))
+                .build());
+        var challenge = ((LoginResponse) answers.next()).getMessage().toByteArray();
+        requests.onNext(LoginRequest.newBuilder()
+                .setMessage(ByteString.copyFrom(client.last(challenge)))
+                .build());
+        return answers.next();
+    }
+
+    @Test
+    void aPlainPasswordIsTakenFromTheSameMachine() throws Exception {
+        addUser("otto", "pencil");
+        allow("otto", AclOperation.ACL_OPERATION_ALL, "orders");
+        for (int i = 0; i < 2; i++) {
+            assertEquals(List.of("orders"), topics(node.showing(basic("otto:pencil"))));
+        }
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, reason(() -> topics(node.showing(basic("otto:pen")))));
+        for (var nonsense : List.of("Basic !", "Basic", "Digest x", basic("otto"), "Bearer", "")) {
+            assertEquals(
+                    ErrorReason.ERROR_REASON_LOGIN_REFUSED, reason(() -> topics(node.showing(nonsense))), nonsense);
+        }
+    }
+
+    private static String basic(String pair) {
+        return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static ProduceRequest append(long id, String topic) {
+        return ProduceRequest.newBuilder()
+                .setAppend(ProduceAppend.newBuilder()
+                        .setCorrelationId(id)
+                        .setTopic(topic)
+                        .setPartition(0)
+                        .setRecords(RecordList.newBuilder()
+                                .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8("x")))))
+                .build();
+    }
+
+    @Test
+    void anAppendThatIsRefusedDoesNotEndItsStream() throws Exception {
+        allow("writer", AclOperation.ACL_OPERATION_WRITE, "orders");
+        var answers = new Answers<ProduceResponse>();
+        var requests = ProducerServiceGrpc.newStub(node.as("writer")).produce(answers);
+        requests.onNext(ProduceRequest.newBuilder()
+                .setInitial(ProduceInitial.getDefaultInstance())
+                .build());
+        assertTrue(((ProduceResponse) answers.next()).hasInitial());
+        for (var topic : List.of("secrets", "not-there")) {
+            requests.onNext(append(1, topic));
+            assertEquals(
+                    ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                    ((ProduceResponse) answers.next())
+                            .getResult()
+                            .getFailure()
+                            .getProblem()
+                            .getReason());
+        }
+        var named = append(3, "orders").toBuilder();
+        named.getAppendBuilder().setProducer(ProducerSequence.newBuilder().setClientId("meter-1"));
+        requests.onNext(named.build());
+        assertEquals(
+                "another user could choose the same `producer.client_id`: use a random UUID, or give 'writer' the"
+                        + " right to WRITE transactional id meter-1",
+                ((ProduceResponse) answers.next())
+                        .getResult()
+                        .getFailure()
+                        .getProblem()
+                        .getMessage());
+        requests.onNext(append(2, "orders"));
+        assertTrue(((ProduceResponse) answers.next()).getResult().hasAppended());
+        node.withdraw(Callers.rule(
+                "writer", AclOperation.ACL_OPERATION_WRITE, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"));
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, end(answers), "there is nothing left that it may write to");
+    }
+
+    private Answers<ConsumeResponse> reading(Channel channel) throws Exception {
+        var answers = new Answers<ConsumeResponse>();
+        var requests = ConsumerServiceGrpc.newStub(channel).consume(answers);
+        requests.onNext(ConsumeRequest.newBuilder()
+                .setInitial(ConsumeInitial.newBuilder()
+                        .setPartitions(ExplicitPartitions.newBuilder()
+                                .addPartitions(ExplicitPartition.newBuilder().setTopic("orders"))))
+                .build());
+        assertTrue(((ConsumeResponse) answers.next()).hasInitial());
+        assertTrue(((ConsumeResponse) answers.next()).hasAssigned());
+        return answers;
+    }
+
+    /// Passes by what a stream says until then, such as that it lives.
+    private static Object end(Answers<?> answers) throws Exception {
+        var next = answers.next();
+        while (next instanceof Message) {
+            next = answers.next();
+        }
+        return next;
+    }
+
+    @Test
+    void aStreamEndsByNameWhenItsRightIsWithdrawn() throws Exception {
+        allow("reader", AclOperation.ACL_OPERATION_READ, "orders");
+        var answers = reading(node.as("reader"));
+        node.withdraw(Callers.rule(
+                "reader", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"));
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, end(answers));
+    }
+
+    @Test
+    void aStreamEndsByNameWhenItsTokenIsRevoked() throws Exception {
+        allow("guest", AclOperation.ACL_OPERATION_READ, "orders");
+        var token = node.token("guest");
+        var answers = reading(node.showing("Bearer " + token));
+        node.access()
+                .revokeToken(RevokeTokenRequest.newBuilder()
+                        .setId(io.weirlog.metadata.access.AccessToken.idOf(BrokerAuthenticator.hash(token)))
+                        .build());
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_EXPIRED, end(answers));
+    }
+
+    /// `Heartbeat` changes a member's subscription, and takes only the right to describe the topics.
+    @Test
+    void aGroupGivesAStreamNoTopicThatItMayNotRead() throws Exception {
+        allow("nosy", AclOperation.ACL_OPERATION_READ, "orders");
+        allow("nosy", AclOperation.ACL_OPERATION_DESCRIBE, "secrets");
+        node.allow(
+                Callers.rule("nosy", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "own"));
+        var channel = node.as("nosy");
+        var answers = new Answers<ConsumeResponse>();
+        ConsumerServiceGrpc.newStub(channel)
+                .consume(answers)
+                .onNext(ConsumeRequest.newBuilder()
+                        .setInitial(ConsumeInitial.newBuilder()
+                                .setGroup(GroupSubscription.newBuilder()
+                                        .setGroupId("own")
+                                        .addTopics("orders")))
+                        .build());
+        var member = ((ConsumeResponse) answers.next()).getInitial().getMemberId();
+        var first = (Assigned) assignedOrEnd(answers);
+        GroupsServiceGrpc.newBlockingStub(channel)
+                .heartbeat(HeartbeatRequest.newBuilder()
+                        .setGroupId("own")
+                        .setMemberId(member)
+                        .setMemberEpoch(first.getMemberEpoch())
+                        .addOwned(TopicPartitions.newBuilder()
+                                .setTopicId(first.getPartitions(0).getTopicId())
+                                .addPartitions(0))
+                        .setSubscription(MemberSubscription.newBuilder()
+                                .addTopics("orders")
+                                .addTopics("secrets"))
+                        .build());
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, assignedOrEnd(answers));
+    }
+
+    private static Object assignedOrEnd(Answers<ConsumeResponse> answers) throws Exception {
+        var next = answers.next();
+        while (next instanceof ConsumeResponse response) {
+            if (response.hasAssigned()) {
+                return response.getAssigned();
+            }
+            next = answers.next();
+        }
+        return next;
+    }
+
+    /// Outside a transaction nobody checks the right to the transactional id.
+    @Test
+    void theProducerOfATransactionalIdWritesInTransactionsOnly() {
+        allow("shop", AclOperation.ACL_OPERATION_WRITE, "orders");
+        allow("rival", AclOperation.ACL_OPERATION_WRITE, "orders");
+        node.allow(Callers.rule(
+                "shop", AclOperation.ACL_OPERATION_WRITE, AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID, "till"));
+        var shop = node.as("shop");
+        var rival = ProducerServiceGrpc.newBlockingStub(node.as("rival"));
+        var producer = TransactionServiceGrpc.newBlockingStub(shop)
+                .initTransactions(InitTransactionsRequest.newBuilder()
+                        .setTransactionalId("till")
+                        .build());
+        var sequence = ProducerSequence.newBuilder().setProducerId(producer.getProducerId());
+        var records = append(0, "orders").getAppend().getRecords();
+        var append =
+                AppendRequest.newBuilder().setTopic("orders").setPartition(0).setRecords(records);
+
+        var fencing = append.setProducer(sequence.setProducerEpoch(100)).build();
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, reason(() -> rival.append(fencing)));
+        var own = append.setProducer(sequence.setProducerEpoch(producer.getProducerEpoch()))
+                .setTransactionalId("till")
+                .build();
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, reason(() -> rival.append(own)));
+        assertTrue(ProducerServiceGrpc.newBlockingStub(shop)
+                .append(own)
+                .getResults(0)
+                .hasAppended());
+
+        var written = TransactionServiceGrpc.newBlockingStub(shop)
+                .write(WriteRequest.newBuilder()
+                        .setRequestId(ByteString.copyFromUtf8("0123456789abcdef"))
+                        .addRecords(
+                                TopicRecords.newBuilder().setTopic("orders").addAllRecords(records.getRecordsList()))
+                        .build());
+        assertEquals(1, written.getRecordsCount());
+    }
+
+    /// Groups go by the id where there is one.
+    @Test
+    void aTopicThatIsNamedByItsIdIsNoOther() {
+        allow("member", AclOperation.ACL_OPERATION_READ, "orders");
+        node.allow(Callers.rule(
+                "member", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "shop"));
+        var secrets = AdminServiceGrpc.newBlockingStub(node.admin())
+                .listTopics(ListTopicsRequest.getDefaultInstance())
+                .getTopicsList()
+                .stream()
+                .filter(topic -> topic.getName().equals("secrets"))
+                .findFirst()
+                .orElseThrow()
+                .getTopicId();
+        var commit = CommitOffsetsRequest.newBuilder()
+                .setGroupId("shop")
+                .addOffsets(OffsetCommit.newBuilder().setTopic("orders").setTopicId(secrets))
+                .build();
+        assertEquals(
+                ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                reason(() ->
+                        GroupsServiceGrpc.newBlockingStub(node.as("member")).commitOffsets(commit)));
+    }
+
+    /// The console's list of topics is made of these.
+    @Test
+    void onlyTopicsThatOneMaySeeAreMeasured() {
+        allow("watcher", AclOperation.ACL_OPERATION_READ, "orders");
+        var measured = AdminServiceGrpc.newBlockingStub(node.as("watcher"))
+                .measureTopics(MeasureTopicsRequest.getDefaultInstance());
+        assertEquals(
+                List.of("orders"),
+                measured.getTopicsList().stream().map(TopicMeasure::getTopic).toList());
+        assertEquals(1, measured.getTotal());
+        assertEquals(1, measured.getSum().getPartitions());
+    }
+
+    private HttpResponse<String> get(String path, Optional<String> authorization) throws Exception {
+        var request = HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + node.node.httpPort().orElseThrow() + path));
+        authorization.ifPresent(shown -> request.header("Authorization", shown));
+        try (var client = HttpClient.newHttpClient()) {
+            return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    @Test
+    void theHttpPortAsksTheSame() throws Exception {
+        allow("curl", AclOperation.ACL_OPERATION_READ, "orders");
+        var token = Optional.of("Bearer " + node.token("curl"));
+        assertEquals(200, get("/healthz", Optional.empty()).statusCode());
+        assertEquals(200, get("/readyz", Optional.empty()).statusCode());
+        for (var path : List.of("/metrics", "/v1/", "/v1/topics", "/v1/topics/orders/records?partition=0")) {
+            assertEquals(401, get(path, Optional.empty()).statusCode(), path);
+            assertEquals(401, get(path, Optional.of("Bearer x")).statusCode(), path);
+        }
+        assertEquals(403, get("/metrics", token).statusCode());
+        assertEquals(403, get("/v1/topics/secrets", token).statusCode());
+        assertEquals(403, get("/v1/topics/not-there", token).statusCode());
+        assertEquals(200, get("/v1/topics/orders/records?partition=0", token).statusCode());
+        var listed = get("/v1/topics", token).body();
+        assertTrue(listed.contains("orders") && !listed.contains("secrets"), listed);
+    }
+
+    @Test
+    void observingServesEverybodyAndCounts() throws Exception {
+        var other = java.nio.file.Files.createDirectories(folder.resolve("observing"));
+        try (var observing = new Callers(Callers.setup(other, "observe").start())) {
+            for (var channel :
+                    Stream.of(observing.channel, observing.showing("Bearer x")).toList()) {
+                AdminServiceGrpc.newBlockingStub(channel).listTopics(ListTopicsRequest.getDefaultInstance());
+                assertEquals(
+                        ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
+                        reason(() -> AdminServiceGrpc.newBlockingStub(channel)
+                                .describeTopic(DescribeTopicRequest.newBuilder()
+                                        .setName("orders")
+                                        .build())));
+            }
+            // Its client gets another one by itself: until then it would be nobody to this broker.
+            assertEquals(
+                    ErrorReason.ERROR_REASON_LOGIN_EXPIRED, reason(() -> topics(observing.showing("Bearer wls_AAAA"))));
+            try (var client = HttpClient.newHttpClient()) {
+                var metrics = client.send(
+                                HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
+                                                + observing.node.httpPort().orElseThrow() + "/metrics"))
+                                        .build(),
+                                HttpResponse.BodyHandlers.ofString())
+                        .body();
+                for (var kind : List.of("login", "right", "identity")) {
+                    assertTrue(
+                            metrics.lines()
+                                    .anyMatch(line -> line.startsWith("weirlog_access_refusals_total{")
+                                            && line.contains("kind=\"" + kind + "\"")
+                                            && line.contains("outcome=\"observed\"")),
+                            kind + " in " + metrics);
+                }
+            }
+        }
+    }
+}

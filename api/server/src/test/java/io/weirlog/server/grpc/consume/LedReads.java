@@ -1,0 +1,23 @@
+package io.weirlog.server.grpc.consume;
+
+import io.weirlog.server.LedPartition;
+import io.weirlog.server.partition.PartitionReads;
+import java.util.Optional;
+
+/// What the services read a [LedPartition] with.
+public final class LedReads {
+    private LedReads() {}
+
+    public static PartitionReader reader(LedPartition led) {
+        return new PartitionReader(led.topics, new PartitionReads(led.partitions), 1 << 20);
+    }
+
+    static OffsetReader offsets(LedPartition led) {
+        return new OffsetReader(led.topics, new PartitionReads(led.partitions));
+    }
+
+    static Subscriptions subscriptions(LedPartition led) {
+        var lookups = new OffsetLookups(led.topics, offsets(led), Optional.empty(), Runnable::run);
+        return new Subscriptions(led.topics, led.partitions, new StartPositions(offsets(led), lookups));
+    }
+}

@@ -1,0 +1,217 @@
+package io.weirlog.server.grpc.consume;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.weirlog.server.LedPartition;
+import io.weirlog.server.NodeFacts;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.v1.ConsumeInitial;
+import io.weirlog.v1.ConsumeRequest;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.Credit;
+import io.weirlog.v1.ExplicitPartition;
+import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.Pause;
+import io.weirlog.wire.Framed;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A client that goes on asking and does not read what it is answered.
+class UnreadAnswersTest {
+    /// Each of them is answered by itself.
+    private static final int NAMED = 100;
+
+    private static final Optional<ClientIdentity> PEER =
+            Optional.of(ClientIdentity.at("client", Optional.of(new InetSocketAddress("10.0.0.1", 1))));
+    private static final Optional<ClientIdentity> OTHER =
+            Optional.of(ClientIdentity.at("client", Optional.of(new InetSocketAddress("10.0.0.2", 1))));
+
+    private final RequestMemory memory = new RequestMemory(100, 75);
+
+    /// The transport of one stream: what it is given stays in it until the client reads.
+    private static final class Transport extends ServerCallStreamObserver<Framed<ConsumeResponse>> {
+        boolean ready = true;
+        int requested;
+        int held;
+        final AtomicInteger ends = new AtomicInteger();
+        final AtomicInteger batches = new AtomicInteger();
+
+        @Nullable
+        Runnable onReady;
+
+        @Override
+        public boolean isReady() {
+            return ready;
+        }
+
+        @Override
+        public void request(int count) {
+            requested += count;
+        }
+
+        @Override
+        public void onNext(Framed<ConsumeResponse> response) {
+            held++;
+            ends.addAndGet(response.message().hasEndOfPartition() ? 1 : 0);
+            batches.addAndGet(response.message().hasBatch() ? 1 : 0);
+        }
+
+        @Override
+        public void setOnReadyHandler(Runnable handler) {
+            onReady = handler;
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            throw new AssertionError(failure);
+        }
+
+        @Override
+        public void onCompleted() {}
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public void setOnCancelHandler(Runnable handler) {}
+
+        @Override
+        public void setCompression(String compression) {}
+
+        @Override
+        public void disableAutoRequest() {}
+
+        @Override
+        public void disableAutoInboundFlowControl() {}
+
+        @Override
+        public void setMessageCompression(boolean enable) {}
+    }
+
+    @Test
+    void itsRequestsWaitUntilItReads(@TempDir Path folder) throws Exception {
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF));
+                var openStreams = new OpenStreams()) {
+            var transport = new Transport();
+            var stream = open(led, openStreams, transport, memory);
+            assertEquals(1, transport.requested);
+            stream.onNext(ConsumeRequest.newBuilder()
+                    .setInitial(ConsumeInitial.newBuilder()
+                            .setPartitions(ExplicitPartitions.newBuilder()
+                                    .addPartitions(ExplicitPartition.newBuilder()
+                                            .setTopic(LedPartition.TOPIC)
+                                            .setPartition(0))))
+                    .build());
+            assertEquals(2, transport.requested);
+            transport.ready = false;
+            var answered = transport.held;
+            var pause = ConsumeRequest.newBuilder()
+                    .setPause(Pause.newBuilder().addAllAssignments(Collections.nCopies(NAMED, 7)))
+                    .build();
+            int taken = 0;
+            // The transport hands on what was asked for, and no more.
+            for (int i = 0; i < 100 && transport.requested == taken + 2; i++) {
+                stream.onNext(pause);
+                taken++;
+            }
+            assertEquals(RequestFlowControl.UNREAD_ANSWERS_MAX / NAMED, taken);
+            assertEquals(RequestFlowControl.UNREAD_ANSWERS_MAX, transport.held - answered);
+            // Heartbeats would add to them for as long as the connection lives.
+            stream.heartbeat();
+            stream.heartbeat();
+            assertEquals(RequestFlowControl.UNREAD_ANSWERS_MAX, transport.held - answered);
+            transport.ready = true;
+            assertTrue(transport.onReady != null);
+            transport.onReady.run();
+            assertEquals(taken + 2, transport.requested);
+            stream.onNext(pause);
+            assertEquals(taken + 3, transport.requested);
+        }
+    }
+
+    @Test
+    void whoLeavesItsShareUnreadIsSentNothingMore() {
+        var one = new UnreadAnswers(memory, PEER);
+        var another = new UnreadAnswers(memory, PEER);
+        var elsewhere = new UnreadAnswers(memory, OTHER);
+        one.add(50);
+        assertTrue(another.haveRoom());
+        another.add(40);
+        assertFalse(one.haveRoom() || another.haveRoom());
+        assertTrue(elsewhere.haveRoom());
+        elsewhere.add(10);
+        // The last answer went beyond, and that was all that the node had.
+        assertFalse(elsewhere.haveRoom());
+        one.clear();
+        one.clear();
+        assertTrue(one.haveRoom() && another.haveRoom() && elsewhere.haveRoom());
+        another.clear();
+        elsewhere.clear();
+        assertEquals(0, memory.bytesInUse());
+    }
+
+    /// Nobody tells a stream that others have read.
+    @Test
+    void aReaderThatIsCaughtUpIsSentWhatComesOnceThereIsRoom(@TempDir Path folder) throws Exception {
+        var timer = new ScheduledThreadPoolExecutor(1);
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF));
+                var openStreams = new OpenStreams(timer)) {
+            var transport = new Transport();
+            var stream = open(led, openStreams, transport, memory);
+            stream.onNext(ConsumeRequest.newBuilder()
+                    .setInitial(ConsumeInitial.newBuilder()
+                            .setCredit(Credit.newBuilder().setRecords(100).setBytes(1 << 20))
+                            .setPartitions(ExplicitPartitions.newBuilder()
+                                    .addPartitions(ExplicitPartition.newBuilder()
+                                            .setTopic(LedPartition.TOPIC)
+                                            .setPartition(0))))
+                    .build());
+            await("it has everything", () -> transport.ends.get() == 1);
+            var other = new UnreadAnswers(memory, OTHER);
+            other.add(100);
+            led.append();
+            // Longer than it takes to look for room once.
+            await("it has looked for room", () -> timer.getCompletedTaskCount() > 1);
+            assertEquals(0, transport.batches.get());
+            other.clear();
+            await("it has the record", () -> transport.batches.get() == 1);
+        }
+    }
+
+    private static ConsumeStream open(
+            LedPartition led, OpenStreams openStreams, Transport transport, RequestMemory unread) {
+        var facts = new NodeFacts(
+                "cluster",
+                LedPartition.SELF,
+                "test",
+                NodeConfig.embedded(Path.of("unused")).limits());
+        return new ConsumeStream(
+                facts,
+                openStreams,
+                LedReads.subscriptions(led),
+                LedReads.reader(led),
+                transport,
+                new UnreadAnswers(unread, PEER),
+                MoreExecutors.newSequentialExecutor(Runnable::run),
+                Optional.empty(),
+                Optional.empty());
+    }
+}

@@ -1,0 +1,69 @@
+package io.weirlog.server.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.server.tls.NodeTls;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class BrokerFanOutTest {
+    private static final BrokerId SELF = new BrokerId(1);
+
+    private static MetadataImage alone() {
+        var self = new BrokerImage(
+                SELF,
+                new BrokerEpoch(1),
+                Optional.empty(),
+                Map.of(),
+                false,
+                false,
+                new UUID(2, 1),
+                List.of(),
+                FeatureRange.SUPPORTED);
+        return MetadataImage.of(MetadataState.EMPTY.followed(1, List.of(new MetadataEvent.BrokerRegistered(self))));
+    }
+
+    /// As when it looks at a disk that gives no answer.
+    @Test
+    void theBrokerThatAsksMayHangItself() throws Exception {
+        var disk = new CountDownLatch(1);
+        try (var executor = Executors.newVirtualThreadPerTaskExecutor();
+                var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), executor)) {
+            var inquiry =
+                    new BrokerFanOut(new NodeIdentity("cluster", SELF), connections, executor, Duration.ofMillis(50));
+            try {
+                var answers = inquiry.ask(alone(), _ -> true, () -> hang(disk), (_, _) -> "another's answer")
+                        .get(30, TimeUnit.SECONDS);
+                assertEquals(List.of(SELF), answers.silent());
+            } finally {
+                disk.countDown();
+            }
+        }
+    }
+
+    private static String hang(CountDownLatch disk) {
+        try {
+            disk.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return "too late";
+    }
+}

@@ -1,0 +1,196 @@
+package io.weirlog.server.peer;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.ConnectivityState;
+import io.grpc.Server;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.BrokerServiceGrpc;
+import io.weirlog.internal.v1.DescribeBrokerRequest;
+import io.weirlog.internal.v1.DescribeBrokerResponse;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.tls.NodeTls;
+import io.weirlog.testing.FreePorts;
+import io.weirlog.testing.LossyProxy;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.wire.Problems;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class NodeConnectionsTest {
+    private static final Duration WAIT = Duration.ofSeconds(20);
+
+    private static final class Answering extends BrokerServiceGrpc.BrokerServiceImplBase {
+        @Override
+        public void describeBroker(DescribeBrokerRequest request, StreamObserver<DescribeBrokerResponse> answer) {
+            answer.onNext(
+                    DescribeBrokerResponse.newBuilder().setLoadingMillis(7).build());
+            answer.onCompleted();
+        }
+    }
+
+    @Test
+    void aBrokerAnswersThoughItWasNotThereBefore() throws Exception {
+        int port = FreePorts.next();
+        var address = new Endpoint("127.0.0.1", port);
+        var question = DescribeBrokerRequest.getDefaultInstance();
+        try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
+            var earlier = BrokerServiceGrpc.newBlockingStub(connections.channel(address));
+            assertThrows(StatusRuntimeException.class, () -> earlier.describeBroker(question));
+            var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                    .addService(new Answering())
+                    .build()
+                    .start();
+            try {
+                var answer = connections.brokerService(address, WAIT).describeBroker(question);
+                assertEquals(7, answer.getLoadingMillis());
+            } finally {
+                server.shutdownNow().awaitTermination();
+            }
+        }
+    }
+
+    /// A call that need not wait for it either. gRPC alone lets the first one fail like the last.
+    @Test
+    void aNodeThatIsBackAnswersTheFirstCall() throws Exception {
+        int port = FreePorts.next();
+        var address = new Endpoint("127.0.0.1", port);
+        var question = DescribeBrokerRequest.getDefaultInstance();
+        try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
+            var stub = BrokerServiceGrpc.newBlockingStub(connections.channel(address));
+            assertThrows(StatusRuntimeException.class, () -> stub.describeBroker(question));
+            // The call fails a moment before the channel tells its state.
+            await(() -> connections.channel(address).getState(false) == ConnectivityState.TRANSIENT_FAILURE);
+            var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                    .addService(new Answering())
+                    .build()
+                    .start();
+            try {
+                connections.retryNow(address);
+                assertEquals(7, stub.describeBroker(question).getLoadingMillis());
+            } finally {
+                server.shutdownNow().awaitTermination();
+            }
+        }
+    }
+
+    /// Refuses what is not meant for it.
+    private static final class Node extends BrokerServiceGrpc.BrokerServiceImplBase {
+        private final NodeIdentity identity;
+
+        Node(int id) {
+            this.identity = new NodeIdentity("cluster", new BrokerId(id));
+        }
+
+        @Override
+        public void describeBroker(DescribeBrokerRequest request, StreamObserver<DescribeBrokerResponse> answer) {
+            var problem = identity.check(request.getCaller());
+            if (problem.isPresent()) {
+                answer.onError(Problems.toStatus(problem.get()));
+            } else {
+                answer.onNext(DescribeBrokerResponse.getDefaultInstance());
+                answer.onCompleted();
+            }
+        }
+
+        Server start() throws IOException {
+            return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .addService(this)
+                    .build()
+                    .start();
+        }
+    }
+
+    /// As where nodes 1 and 2 come back with each other's addresses, and the name of node 2 leads to node 1 for a
+    /// while.
+    @Test
+    void aNodeIsFoundThoughAnotherOneHasItsFormerAddress() throws Exception {
+        var address = new Endpoint("127.0.0.1", FreePorts.next());
+        var toNode2 = DescribeBrokerRequest.newBuilder()
+                .setCaller(new NodeIdentity("cluster", new BrokerId(3)).callerTo(new BrokerId(2)))
+                .build();
+        var node1 = new Node(1).start();
+        var node2 = new Node(2).start();
+        try (var name = new LossyProxy(
+                        new InetSocketAddress(address.host(), address.port()),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), node1.getPort()));
+                var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
+            var refusal = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> connections.brokerService(address, WAIT).describeBroker(toNode2));
+            assertEquals(
+                    ErrorReason.ERROR_REASON_NODE_MISMATCH,
+                    Problems.fromThrowable(refusal).getReason());
+            name.leadTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), node2.getPort()));
+            connections.brokerService(address, WAIT).describeBroker(toNode2);
+        } finally {
+            node1.shutdownNow().awaitTermination();
+            node2.shutdownNow().awaitTermination();
+        }
+    }
+
+    /// gRPC refuses a name such as `weirlog_broker_1`, and this one for the same reason; here it leads somewhere.
+    @Test
+    void aNodeIsReachedWhateverItsName() throws Exception {
+        var node = new Node(2).start();
+        var toNode2 = DescribeBrokerRequest.newBuilder()
+                .setCaller(new NodeIdentity("cluster", new BrokerId(3)).callerTo(new BrokerId(2)))
+                .build();
+        try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
+            connections
+                    .brokerService(new Endpoint("127.1", node.getPort()), WAIT)
+                    .describeBroker(toNode2);
+        } finally {
+            node.shutdownNow().awaitTermination();
+        }
+    }
+
+    /// Where nobody answers at all, as at the former address of a machine that has gone.
+    @Test
+    @Timeout(20)
+    @Tag("long")
+    void anAddressThatLeadsNowhereIsGivenUpSoon() throws Exception {
+        List<Socket> waiting = new ArrayList<>();
+        try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
+            while (connects(full, waiting)) {
+                // The system takes some that nobody has accepted.
+            }
+            var channel = connections.channel(new Endpoint("127.0.0.1", full.getLocalPort()));
+            channel.getState(true);
+            await(() -> channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE);
+        } finally {
+            for (var socket : waiting) {
+                socket.close();
+            }
+        }
+    }
+
+    private static boolean connects(ServerSocket server, List<Socket> waiting) throws IOException {
+        var socket = new Socket();
+        waiting.add(socket);
+        try {
+            socket.connect(server.getLocalSocketAddress(), 500);
+            return true;
+        } catch (SocketTimeoutException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,271 @@
+package io.weirlog.server.security;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.metadata.access.AccessEvent;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.config.CertificateRule;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.grpc.auth.LoginCall;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.v1.LoginRequest;
+import io.weirlog.v1.LoginResponse;
+import io.weirlog.v1.PasswordMechanism;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AuthenticatorTest {
+    private static final Instant START = Instant.parse("2026-12-24T17:00:00Z");
+    private static final String ANN = "ann,=ü";
+
+    private AccessImage image = AccessImage.EMPTY;
+    private Instant now = START;
+    private BrokerAuthenticator logins = logins("DEFAULT");
+
+    private BrokerAuthenticator logins(String certificateRules) {
+        var config = new NodeConfig.Auth(
+                AuthMode.ON,
+                Set.of(),
+                Optional.empty(),
+                CertificateRule.parseAll(certificateRules),
+                Optional.empty(),
+                Optional.empty());
+        var clock = new Clock() {
+            @Override
+            public Instant instant() {
+                return now;
+            }
+
+            @Override
+            public ZoneId getZone() {
+                return ZoneOffset.UTC;
+            }
+
+            @Override
+            public Clock withZone(ZoneId zone) {
+                return this;
+            }
+        };
+        return new BrokerAuthenticator(
+                config, () -> image, clock, Optional.of(SecretBytes.of(BrokerAuthenticator.hash("root"))));
+    }
+
+    @BeforeEach
+    void addAnn() throws Exception {
+        password(ANN, "pencil");
+    }
+
+    private void password(String user, String password) throws Exception {
+        image = image.evolve(new AccessEvent.UserChanged(new UserCredentials(
+                user,
+                Map.of(
+                        ScramMechanism.SCRAM_SHA_256,
+                        ScramClient.credential(ScramMechanism.SCRAM_SHA_256, password),
+                        ScramMechanism.SCRAM_SHA_512,
+                        ScramClient.credential(ScramMechanism.SCRAM_SHA_512, password)))));
+    }
+
+    private static String refused(org.junit.jupiter.api.function.Executable login) {
+        return String.valueOf(assertThrows(LoginRefused.class, login).getMessage());
+    }
+
+    @ParameterizedTest
+    @EnumSource(ScramMechanism.class)
+    void aPasswordIsProvedWithoutBeingTold(ScramMechanism mechanism) throws Exception {
+        var client = new ScramClient(mechanism, ANN, "pencil", "abc");
+        var exchange = logins.scram(mechanism);
+        var challenge = exchange.answer(client.first());
+        assertTrue(exchange.done().isEmpty());
+        assertArrayEquals(client.expected(challenge), exchange.answer(client.last(challenge)));
+        assertEquals(ANN, exchange.done().orElseThrow().user().name());
+        refused(() -> exchange.answer(client.last(challenge)));
+    }
+
+    private String challenged(String user, String password) throws Exception {
+        var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, user, password, "abc");
+        var exchange = logins.scram(ScramMechanism.SCRAM_SHA_256);
+        var challenge = exchange.answer(client.first());
+        return refused(() -> exchange.answer(client.last(challenge)));
+    }
+
+    @Test
+    void anUnknownUserLooksLikeAWrongPassword() throws Exception {
+        assertEquals(challenged(ANN, "wrong"), challenged("nobody", "pencil"));
+        assertEquals(
+                refused(() -> logins.password(ANN, "wrong".toCharArray())),
+                refused(() -> logins.password("nobody", "pencil".toCharArray())));
+        var known = attributes(ANN);
+        var unknown = attributes("nobody");
+        assertEquals(known.get("i"), unknown.get("i"));
+        assertEquals(
+                String.valueOf(known.get("s")).length(),
+                String.valueOf(unknown.get("s")).length());
+        assertEquals(unknown.get("s"), attributes("nobody").get("s"), "the same each time, as with a real user");
+        assertNotEquals(unknown.get("s"), attributes("somebody").get("s"));
+    }
+
+    private Map<String, String> attributes(String user) throws LoginRefused {
+        return ScramClient.attributes(logins.scram(ScramMechanism.SCRAM_SHA_256)
+                .answer(new ScramClient(ScramMechanism.SCRAM_SHA_256, user, "", "abc").first()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "n",
+                "p=tls-unique,,n=ann,r=abc",
+                "n,,n=,r=abc",
+                "n,,n=a=b,r=abc",
+                "n,a=bob,n=ann,r=abc",
+                "n,,m=1,n=ann,r=abc",
+                "n,,n=ann,r=",
+                "n,,n=ann,r=a\u0000b"
+            })
+    void whatIsNoExchangeIsRefusedForGood(String message) throws Exception {
+        var exchange = logins.scram(ScramMechanism.SCRAM_SHA_256);
+        refused(() -> exchange.answer(message.getBytes(StandardCharsets.UTF_8)));
+        refused(() -> exchange.answer(ScramClient.bytes("n,,n=ann,r=abc")));
+        var large = new byte[ScramServer.MESSAGE_BYTES_MAX + 1];
+        Arrays.fill(large, (byte) 'a');
+        refused(() -> logins.scram(ScramMechanism.SCRAM_SHA_256).answer(large));
+    }
+
+    @Test
+    void anotherNonceOrHeaderIsRefused() throws Exception {
+        var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, ANN, "pencil", "abc");
+        for (var change : List.of(Map.entry("c=biws", "c=eSws"), Map.entry("r=abc", "r=abd"))) {
+            var exchange = logins.scram(ScramMechanism.SCRAM_SHA_256);
+            var last = new String(client.last(exchange.answer(client.first())), StandardCharsets.UTF_8);
+            refused(() -> exchange.answer(ScramClient.bytes(last.replace(change.getKey(), change.getValue()))));
+        }
+    }
+
+    @Test
+    void aPlainPasswordThatWasRightIsKnownUntilItChanges() throws Exception {
+        var password = "pencil".toCharArray();
+        assertTrue(logins.knownPassword(ANN, password).isEmpty());
+        assertEquals(ANN, logins.password(ANN, password).user().name());
+        assertTrue(logins.knownPassword(ANN, password).isPresent());
+        assertTrue(logins.knownPassword(ANN, "pencils".toCharArray()).isEmpty());
+        password(ANN, "ink");
+        assertTrue(logins.knownPassword(ANN, password).isEmpty());
+        refused(() -> logins.password(ANN, password));
+    }
+
+    @Test
+    void aSessionEndsWithItsTimeItsPasswordAndItsUser() throws Exception {
+        var session = logins.sessions().begin(ANN, image);
+        assertEquals(ANN, logins.token(session.token()).user().name());
+        refused(() -> logins.token(session.token().replace("wls_A", "wls_B")));
+        refused(() -> logins.token("wls_"));
+        refused(() -> logins.token("wls_!"));
+        refused(() -> logins("DEFAULT").token(session.token()));
+        now = START.plus(SessionTokens.LIFETIME);
+        refused(() -> logins.token(session.token()));
+        now = START;
+        var before = image;
+        password(ANN, "ink");
+        refused(() -> logins.token(session.token()));
+        image = before.evolve(new AccessEvent.UserDeleted(ANN));
+        refused(() -> logins.token(session.token()));
+    }
+
+    /// The exchange is checked by what the broker knew when it began.
+    @Test
+    void aPasswordThatIsChangedDuringTheExchangeBeginsNoSession() throws Exception {
+        var answers = new ArrayList<LoginResponse>();
+        var refusals = new ArrayList<LoginRefused>();
+        var login = new LoginCall(
+                logins,
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(LoginResponse answer) {
+                        answers.add(answer);
+                    }
+
+                    @Override
+                    public void onError(Throwable refused) {}
+
+                    @Override
+                    public void onCompleted() {}
+                },
+                refusals::add);
+        var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, ANN, "pencil", "abc");
+        var request = LoginRequest.newBuilder().setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);
+        login.onNext(request.setMessage(ByteString.copyFrom(client.first())).build());
+        var challenge = answers.getFirst().getMessage().toByteArray();
+        password(ANN, "ink");
+        login.onNext(
+                request.setMessage(ByteString.copyFrom(client.last(challenge))).build());
+        assertEquals(1, answers.size(), "a token that outlives the password");
+        assertEquals(1, refusals.size());
+    }
+
+    @Test
+    void aTokenIsGoodUntilItExpiresOrIsRevoked() throws Exception {
+        var hash = SecretBytes.of(BrokerAuthenticator.hash("secret"));
+        var token = new AccessToken("ci", hash, START.plus(Duration.ofDays(1)), "");
+        image = image.evolve(new AccessEvent.TokenCreated(token));
+        assertEquals(
+                new Authenticator.Login(new Principal.User("ci"), Optional.of(token.expiresAt())),
+                logins.token("secret"));
+        assertEquals("admin", logins.token("root").user().name());
+        refused(() -> logins.token("secrets"));
+        refused(() -> logins.token(""));
+        refused(() -> logins.token("a.b.c"));
+        now = token.expiresAt();
+        refused(() -> logins.token("secret"));
+        now = START;
+        image = image.evolve(new AccessEvent.TokenRevoked(token.id()));
+        refused(() -> logins.token("secret"));
+    }
+
+    @Test
+    void aCertificateStandsForWhomTheRulesSay() throws Exception {
+        var subject = "CN=Ann,OU=apps,O=Example\\, Inc.";
+        assertEquals(subject, recognized("DEFAULT", subject));
+        assertEquals("ann", recognized("RULE:^CN=([^,]+),OU=apps.*$/$1/L,DEFAULT", subject));
+        assertEquals("CN=bob", recognized("RULE:^CN=([^,]+),OU=apps.*$/$1/L,DEFAULT", "CN=bob"));
+        assertEquals(
+                "$ANN@apps",
+                recognized("RULE:CN=(.*?),OU=(.*?),.*/\\$$1@apps/", subject).replace("Ann", "ANN"));
+        refused(() -> recognized("RULE:^CN=([^,]+),OU=apps.*$/$1/L", "CN=bob"));
+        refused(() -> recognized("RULE:^CN=(.*)$/$1/", "CN=" + BrokerAuthenticator.ADMIN));
+        for (var malformed : List.of("", "RULE:a", "RULE:(/a/", "RULE:a/$1/", "DEFAULT DEFAULT", "default")) {
+            assertThrows(IllegalArgumentException.class, () -> CertificateRule.parseAll(malformed), malformed);
+        }
+    }
+
+    private String recognized(String rules, String subject) throws LoginRefused {
+        var client = new ClientIdentity(new Principal.Certificate(subject), "", Optional.empty(), "client");
+        return logins(rules).recognize(client).principalName();
+    }
+}

@@ -1,8 +1,0 @@
-package io.weirlog.server.transaction.core;
-
-/// Bounds for tests that are not about them.
-public final class SomeConfigs {
-    public static final TransactionConfig AMPLE = TransactionConfig.of(16 << 20, 3_600_000, 900_000, 7 * 86_400_000L);
-
-    private SomeConfigs() {}
-}
