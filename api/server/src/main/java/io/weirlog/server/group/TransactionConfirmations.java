@@ -6,7 +6,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.partition.OpenTransactions.Confirmation;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
@@ -33,13 +33,13 @@ public final class TransactionConfirmations {
         this.topicCreation = topicCreation;
     }
 
-    /// A request with a transaction as the group's coordinator wants it. Fails with a [RelayException].
+    /// A request with a transaction as the group's coordinator wants it. Fails with a [ProblemException].
     public CompletableFuture<CommitOffsetsRequest> confirmed(CommitOffsetsRequest request) {
         var transaction = request.getTransaction();
         var epoch = (short) transaction.getProducerEpoch();
         if (transaction.getTransactionalId().isEmpty() || epoch != transaction.getProducerEpoch() || epoch < 0) {
-            return CompletableFuture.failedFuture(new RelayException(ServerProblems.invalidRequest(
-                    "`transaction` needs the `transactional_id`, `producer_id` and `producer_epoch` of its producer")));
+            return ProblemException.failed(ServerProblems.invalidRequest(
+                    "`transaction` needs the `transactional_id`, `producer_id` and `producer_epoch` of its producer"));
         }
         var group = new GroupId(request.getGroupId());
         return confirm(transaction.getTransactionalId(), transaction.getProducerId(), epoch, group, true)
@@ -47,7 +47,7 @@ public final class TransactionConfirmations {
                         ? CompletableFuture.completedFuture(request.toBuilder()
                                 .setTransaction(transaction.toBuilder().setNumber(number))
                                 .build())
-                        : CompletableFuture.failedFuture(new RelayException(problem(confirmation, epoch))));
+                        : ProblemException.failed(problem(confirmation, epoch)));
     }
 
     private static Problem problem(Confirmation confirmation, short epoch) {

@@ -11,16 +11,14 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.ServiceBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Makes messages of what clients send. What cannot be read is refused with a reason: gRPC would say no more than
@@ -47,16 +45,8 @@ public final class RequestDecoder {
 
     /// The same service, whose requests are looked through.
     public ServerServiceDefinition guarded(ServerServiceDefinition service) {
-        List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
-        for (var method : service.getMethods()) {
-            methods.add(guarded(method));
-        }
-        var descriptor = ServiceDescriptor.newBuilder(
-                        service.getServiceDescriptor().getName())
-                .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
-        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        var guarded = ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(guarded::addMethod);
+        var guarded = new ServiceBuilder(service.getServiceDescriptor());
+        service.getMethods().forEach(method -> guarded.add(guarded(method)));
         return guarded.build();
     }
 

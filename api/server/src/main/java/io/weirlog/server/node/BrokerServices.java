@@ -187,7 +187,7 @@ final class BrokerServices implements AutoCloseable {
                     registry, config.logs().groupLag(), config.logs().groupLagInterval()));
         }
         followers.add(groups.coordinators());
-        relayed.add(groups.coordinatorApi().bindService());
+        relayed.add(groups.api().relayedDefinition());
         var report = new BrokerReporter(
                 topics,
                 partitions,
@@ -201,7 +201,7 @@ final class BrokerServices implements AutoCloseable {
         var rates = parts.opened(new TopicRates(partitions, relay.timers()));
         var own = new LocalObservations(partitions, storage.reserve(), rates, connections.clients());
         var observations = new BrokerObservations(identity, own, inquiry);
-        forNodes.add(new BrokerApi(identity, metadata.feed(), broker, partitions, report, own).bindService());
+        forNodes.add(new BrokerApi(identity, metadata.feed(), broker, partitions, report, own).definition());
         var versions = new NodeVersions(identity, metadata.controllers(), metadata.connections(), executor);
         var flapping = new FlappingReplicas(System::nanoTime);
         followers.add(flapping);
@@ -232,14 +232,14 @@ final class BrokerServices implements AutoCloseable {
         List<ServerServiceDefinition> services = List.of(
                 producer.definition(),
                 consumer.definition(Optional.of(groups.port())),
-                groups.api().bindService(),
-                transactionApi.bindService(),
-                admin.bindService(),
-                new AccessApi(topics, metadata.requests(), spread, access, executor).bindService(),
+                groups.api().definition(),
+                transactionApi.definition(),
+                admin.definition(),
+                new AccessApi(topics, metadata.requests(), spread, access, executor).definition(),
                 new ClusterApi(facts, metadata.requests(), snapshots, OpenPorts.notices(config), observations, executor)
-                        .bindService(),
-                new ExplainApi(snapshots, groups.api(), transactionApi, access.fixed()).bindService(),
-                quorum.bindService());
+                        .definition(),
+                new ExplainApi(snapshots, groups.api(), transactionApi, access.fixed()).definition(),
+                quorum.definition());
         var threads = parts.opened(new ClientThreads());
         parts.opened(listeners);
         AccessControl.requireRows(services);
@@ -314,8 +314,7 @@ final class BrokerServices implements AutoCloseable {
                 executor,
                 config.coordination()));
         followers.add(transactions.coordinators());
-        relayed.add(transactions.coordinatorApi().bindService());
-        relayed.add(transactions.coordinatorApi().internal().bindService());
+        relayed.addAll(transactions.relayedDefinitions());
         return transactions;
     }
 

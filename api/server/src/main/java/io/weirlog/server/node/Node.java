@@ -92,7 +92,7 @@ public final class Node implements AutoCloseable {
                     new NodeMetadata(config, identity, tls, directory.metadata(), executor, meters.registry()));
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
-            offered.add(new NodeApi(identity));
+            offered.add(new NodeApi(identity)::definition);
             internal = parts.opened(listen(config, tls, offered, executor));
             metadata.controllers().listening(new Endpoint(ownHost, internal.port()));
             var control = parts.opened(

@@ -151,7 +151,7 @@ final class NodeMetadata implements AutoCloseable {
             services.add(
                     new ControllerApi(identity, controllers, controller, router, feeds, quorum.get()::newestIndex));
             // What another node has passed on is not passed on again.
-            services.add(new QuorumApi(config.nodeId(), quorum, feed::image, client, Optional::empty));
+            services.add(new QuorumApi(config.nodeId(), quorum, feed::image, client, Optional::empty)::definition);
         }
     }
 

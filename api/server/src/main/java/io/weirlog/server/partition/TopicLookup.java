@@ -16,6 +16,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
@@ -113,6 +114,12 @@ public final class TopicLookup {
         });
     }
 
+    /// Continues a call, in its context, once the names are known here or surely unknown.
+    public <T> CompletableFuture<T> onceKnown(List<Named> names, Supplier<CompletableFuture<T>> next) {
+        return onceKnown(names)
+                .thenComposeAsync(_ -> next.get(), Context.current().fixedContextExecutor(Runnable::run));
+    }
+
     /// Also true of what cannot be a name.
     private boolean isKnown(Named named) {
         return named.topic().isEmpty()
@@ -143,6 +150,16 @@ public final class TopicLookup {
         return arrivals.isEmpty() && found instanceof Found.Nothing
                 ? new Found.Nothing(ServerProblems.opening(name, partition.orElse(0)))
                 : found;
+    }
+
+    /// As [#find], for a request that fails as a whole.
+    ///
+    /// @throws ProblemException if nothing is found
+    public TopicImage require(String name, ByteString topicId, OptionalInt partition) {
+        return switch (find(name, topicId, partition)) {
+            case Found.Topic(var topic) -> topic;
+            case Found.Nothing(var problem) -> throw new ProblemException(problem);
+        };
     }
 
     private Found findNow(String name, ByteString topicId, OptionalInt partition) {

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
@@ -38,5 +39,10 @@ public record NodeIdentity(String clusterId, BrokerId nodeId) {
             return Optional.of(ServerProblems.invalidRequest("a call from a node without an id"));
         }
         return Optional.empty();
+    }
+
+    /// @throws ProblemException if [#check] finds a problem
+    public void require(Caller caller) {
+        ProblemException.throwIfPresent(check(caller));
     }
 }

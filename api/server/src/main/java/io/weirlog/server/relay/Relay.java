@@ -13,6 +13,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
@@ -135,7 +136,7 @@ public final class Relay implements AutoCloseable {
     /// What to tell a client about a call to `broker` that failed: what that said, or that it was silent.
     public static Problem problem(BrokerId broker, Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof RelayException relayed) {
+        if (cause instanceof ProblemException relayed) {
             return relayed.problem();
         }
         var problem = Problems.fromThrowable(cause);
@@ -144,17 +145,16 @@ public final class Relay implements AutoCloseable {
                 : problem;
     }
 
-    /// Asks once. The answer fails with a [RelayException]. Whoever cancels it calls the call off.
+    /// Asks once. The answer fails with a [ProblemException]. Whoever cancels it calls the call off.
     public <Q, R> CompletableFuture<R> ask(
             RelayedRpc rpc, BrokerId broker, MethodDescriptor<Q, R> method, Q request, long waitMillisMax) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(waitMillisMax, TimeUnit.MILLISECONDS);
         var call = newCall(broker, method, options);
         if (call.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    new RelayException(ServerProblems.leaderSilent(broker, "its address is not known")));
+            return ProblemException.failed(ServerProblems.leaderSilent(broker, "its address is not known"));
         }
         if (!tryEnter(rpc)) {
-            return CompletableFuture.failedFuture(new RelayException(full()));
+            return ProblemException.failed(full());
         }
         var answer = new CompletableFuture<R>();
         var _ = answer.whenComplete((_, _) -> {
@@ -186,13 +186,13 @@ public final class Relay implements AutoCloseable {
         @Override
         public void onError(Throwable failure) {
             failed(broker);
-            answer.completeExceptionally(new RelayException(problem(broker, failure)));
+            answer.completeExceptionally(new ProblemException(problem(broker, failure)));
         }
 
         @Override
         public void onCompleted() {
             answer.completeExceptionally(
-                    new RelayException(ServerProblems.leaderSilent(broker, "it ended without an answer")));
+                    new ProblemException(ServerProblems.leaderSilent(broker, "it ended without an answer")));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.weirlog.server.status;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.AwaitTopicRequest;
@@ -20,18 +20,18 @@ import io.weirlog.internal.v1.SkipLostRequest;
 import io.weirlog.internal.v1.SkipLostResponse;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.RepairMessages;
-import io.weirlog.wire.Problems;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /// `weirlog.internal.v1.BrokerService`: translates.
-public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
+public final class BrokerApi {
     private static final int WAIT_MILLIS_MAX = 30_000;
     private static final int ID_BYTES = 16;
 
@@ -57,81 +57,68 @@ public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
         this.observations = observations;
     }
 
-    @Override
-    public void awaitTopic(AwaitTopicRequest request, StreamObserver<AwaitTopicResponse> response) {
-        var problem = identity.check(request.getCaller());
-        if (problem.isPresent() || request.getTopicId().size() != ID_BYTES) {
-            response.onError(Problems.toStatus(
-                    problem.orElseGet(() -> ServerProblems.invalidRequest("a topic id has 16 bytes"))));
-            return;
-        }
-        var wait = Duration.ofMillis(Math.clamp(request.getWaitMillisMax(), 0, WAIT_MILLIS_MAX));
-        response.onNext(
-                AwaitTopicResponse.newBuilder().setOpen(isOpen(request, wait)).build());
-        response.onCompleted();
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(BrokerServiceGrpc.getServiceDescriptor())
+                .unary(BrokerServiceGrpc.getAwaitTopicMethod(), this::awaitTopic)
+                .unary(BrokerServiceGrpc.getDescribeBrokerMethod(), this::describeBroker)
+                .unary(BrokerServiceGrpc.getObserveBrokerMethod(), this::observeBroker)
+                .unary(BrokerServiceGrpc.getScrubReplicasMethod(), this::scrubReplicas)
+                .unary(BrokerServiceGrpc.getReadForRepairMethod(), this::readForRepair)
+                .unary(BrokerServiceGrpc.getSkipLostMethod(), this::skipLost)
+                .build();
     }
 
-    @Override
-    public void describeBroker(DescribeBrokerRequest request, StreamObserver<DescribeBrokerResponse> response) {
-        var problem = identity.check(request.getCaller());
-        if (problem.isPresent() || request.getLogsCount() > BrokerReports.LOGS_MAX) {
-            response.onError(Problems.toStatus(problem.orElseGet(
-                    () -> ServerProblems.invalidRequest("at most " + BrokerReports.LOGS_MAX + " logs at once"))));
-            return;
+    private AwaitTopicResponse awaitTopic(AwaitTopicRequest request) {
+        identity.require(request.getCaller());
+        if (request.getTopicId().size() != ID_BYTES) {
+            throw ProblemException.invalid("a topic id has 16 bytes");
+        }
+        var wait = Duration.ofMillis(Math.clamp(request.getWaitMillisMax(), 0, WAIT_MILLIS_MAX));
+        return AwaitTopicResponse.newBuilder().setOpen(isOpen(request, wait)).build();
+    }
+
+    private DescribeBrokerResponse describeBroker(DescribeBrokerRequest request) {
+        identity.require(request.getCaller());
+        if (request.getLogsCount() > BrokerReports.LOGS_MAX) {
+            throw ProblemException.invalid("at most " + BrokerReports.LOGS_MAX + " logs at once");
         }
         var logs = request.getLogsList().stream()
                 .flatMap(log -> partition(log).stream())
                 .toList();
-        response.onNext(BrokerReports.response(report.of(logs)));
-        response.onCompleted();
+        return BrokerReports.response(report.of(logs));
     }
 
-    @Override
-    public void observeBroker(ObserveBrokerRequest request, StreamObserver<ObserveBrokerResponse> response) {
-        var problem = identity.check(request.getCaller());
-        if (problem.isPresent()) {
-            response.onError(Problems.toStatus(problem.get()));
-            return;
-        }
-        response.onNext(observations.of(request.getObserved()));
-        response.onCompleted();
+    private ObserveBrokerResponse observeBroker(ObserveBrokerRequest request) {
+        identity.require(request.getCaller());
+        return observations.of(request.getObserved());
     }
 
-    @Override
-    public void scrubReplicas(ScrubReplicasRequest request, StreamObserver<ScrubReplicasResponse> response) {
-        var problem = identity.check(request.getCaller());
-        if (problem.isPresent()
-                || request.getScrubId().size() != ID_BYTES
+    private ScrubReplicasResponse scrubReplicas(ScrubReplicasRequest request) {
+        identity.require(request.getCaller());
+        if (request.getScrubId().size() != ID_BYTES
                 || request.getTopicId().size() != ID_BYTES
                 || request.getPartitionsList().stream().anyMatch(partition -> partition < 0)) {
-            response.onError(Problems.toStatus(problem.orElseGet(
-                    () -> ServerProblems.invalidRequest("ids have 16 bytes, and partitions count from 0"))));
-            return;
+            throw ProblemException.invalid("ids have 16 bytes, and partitions count from 0");
         }
         var scrub = observations.scrub(
                 TopicId.fromBytes(request.getScrubId().toByteArray()).value(),
                 TopicId.fromBytes(request.getTopicId().toByteArray()),
                 request.getPartitionsList());
-        response.onNext(ScrubReplicasResponse.newBuilder().setScrub(scrub).build());
-        response.onCompleted();
+        return ScrubReplicasResponse.newBuilder().setScrub(scrub).build();
     }
 
-    @Override
-    public void readForRepair(ReadForRepairRequest request, StreamObserver<ReadForRepairResponse> response) {
-        answer(
+    private ReadForRepairResponse readForRepair(ReadForRepairRequest request) {
+        return answer(
                 request.getCaller(),
                 request.getLog(),
-                response,
                 id -> RepairMessages.read(request)
                         .map(wanted -> RepairMessages.message(partitions.readForRepair(id, wanted))));
     }
 
-    @Override
-    public void skipLost(SkipLostRequest request, StreamObserver<SkipLostResponse> response) {
-        answer(
+    private SkipLostResponse skipLost(SkipLostRequest request) {
+        return answer(
                 request.getCaller(),
                 request.getLog(),
-                response,
                 id -> RepairMessages.range(request.getWithin())
                         .map(within -> SkipLostResponse.newBuilder()
                                 .addAllSkipped(RepairMessages.spans(partitions.skipLost(id, within)))
@@ -139,17 +126,11 @@ public final class BrokerApi extends BrokerServiceGrpc.BrokerServiceImplBase {
     }
 
     /// @param answer empty if the request is invalid
-    private <T> void answer(
-            Caller caller, LogRef log, StreamObserver<T> response, Function<TopicPartition, Optional<T>> answer) {
-        var problem = identity.check(caller);
-        var found = partition(log).filter(_ -> problem.isEmpty()).flatMap(answer);
-        if (found.isPresent()) {
-            response.onNext(found.get());
-            response.onCompleted();
-        } else {
-            response.onError(Problems.toStatus(problem.orElseGet(
-                    () -> ServerProblems.invalidRequest("the request names no partition, or no offsets"))));
-        }
+    private <T> T answer(Caller caller, LogRef log, Function<TopicPartition, Optional<T>> answer) {
+        identity.require(caller);
+        return partition(log)
+                .flatMap(answer)
+                .orElseThrow(() -> ProblemException.invalid("the request names no partition, or no offsets"));
     }
 
     /// Empty if it names none.

@@ -1,30 +1,29 @@
 package io.weirlog.server.status;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.internal.v1.DescribeNodeRequest;
 import io.weirlog.internal.v1.DescribeNodeResponse;
 import io.weirlog.internal.v1.NodeServiceGrpc;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.wire.Problems;
+import io.weirlog.server.request.ServiceBuilder;
 
 /// `weirlog.internal.v1.NodeService`: what every node says of itself.
-public final class NodeApi extends NodeServiceGrpc.NodeServiceImplBase {
+public final class NodeApi {
     private final NodeIdentity identity;
 
     public NodeApi(NodeIdentity identity) {
         this.identity = identity;
     }
 
-    @Override
-    public void describeNode(DescribeNodeRequest request, StreamObserver<DescribeNodeResponse> response) {
-        var problem = identity.check(request.getCaller());
-        if (problem.isPresent()) {
-            response.onError(Problems.toStatus(problem.get()));
-            return;
-        }
-        response.onNext(
-                DescribeNodeResponse.newBuilder().setVersion(BuildInfo.VERSION).build());
-        response.onCompleted();
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(NodeServiceGrpc.getServiceDescriptor())
+                .unary(NodeServiceGrpc.getDescribeNodeMethod(), this::describeNode)
+                .build();
+    }
+
+    private DescribeNodeResponse describeNode(DescribeNodeRequest request) {
+        identity.require(request.getCaller());
+        return DescribeNodeResponse.newBuilder().setVersion(BuildInfo.VERSION).build();
     }
 }

@@ -24,8 +24,8 @@ import io.weirlog.server.grpc.group.OffsetResets;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
@@ -178,7 +178,7 @@ class RepeatedRequestsTest {
         broker.faults().isSilent.set(true);
         var answer = calls.call(GroupRpcs.COMMIT_OFFSETS, commit(2), 200);
         var failure = assertThrows(ExecutionException.class, () -> answer.get(5, TimeUnit.SECONDS));
-        assertInstanceOf(RelayException.class, failure.getCause());
+        assertInstanceOf(ProblemException.class, failure.getCause());
     }
 
     /// Another broker has just made it. The active controller would be asked as fast as it answers.
@@ -194,7 +194,7 @@ class RepeatedRequestsTest {
                         : CompletableFuture.failedFuture(new AssertionError("asked again and again")));
         var answer = early.call(GroupRpcs.COMMIT_OFFSETS, commit(1), 300);
         var failure = assertThrows(ExecutionException.class, () -> answer.get(20, TimeUnit.SECONDS));
-        assertInstanceOf(RelayException.class, failure.getCause());
+        assertInstanceOf(ProblemException.class, failure.getCause());
         assertTrue(asked.get() < 10, asked + " times");
         older.close();
     }
@@ -228,7 +228,7 @@ class RepeatedRequestsTest {
     private <M, A> void assertRefused(
             ErrorReason reason, CoordinatorCall<M, A, GroupRequest, GroupReply> call, M request) {
         var failure = assertThrows(ExecutionException.class, () -> call(call, request));
-        var told = assertInstanceOf(RelayException.class, failure.getCause());
+        var told = assertInstanceOf(ProblemException.class, failure.getCause());
         assertEquals(reason, told.problem().getReason());
     }
 

@@ -1,21 +1,23 @@
 package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.AccessTranslation;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterQuotaRequest;
@@ -33,16 +35,6 @@ import io.weirlog.v1.DeleteUserResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplainAccessRequest;
 import io.weirlog.v1.ExplainAccessResponse;
-import io.weirlog.v1.ListQuotasRequest;
-import io.weirlog.v1.ListQuotasResponse;
-import io.weirlog.v1.ListRulesRequest;
-import io.weirlog.v1.ListRulesResponse;
-import io.weirlog.v1.ListTokensRequest;
-import io.weirlog.v1.ListTokensResponse;
-import io.weirlog.v1.ListUsersRequest;
-import io.weirlog.v1.ListUsersResponse;
-import io.weirlog.v1.LoginRequest;
-import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.RevokeTokenRequest;
 import io.weirlog.v1.RevokeTokenResponse;
 import io.weirlog.wire.Problems;
@@ -53,11 +45,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /// `weirlog.v1.AccessService`: translates; the metadata machine decides.
-public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
+public final class AccessApi {
     private static final Duration LIFETIME_MAX = Duration.ofDays(3_660);
 
     private final TopicLookup metadata;
@@ -82,37 +75,50 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         this.lists = new AccessLists(metadata);
     }
 
-    @Override
-    public StreamObserver<LoginRequest> login(StreamObserver<LoginResponse> response) {
-        return access.login(response);
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(AccessServiceGrpc.getServiceDescriptor())
+                .add(AccessServiceGrpc.getLoginMethod(), ServerCalls.asyncBidiStreamingCall(access::login))
+                .async(
+                        AccessServiceGrpc.getCreateUserMethod(),
+                        translating(ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, this::createUser))
+                .async(
+                        AccessServiceGrpc.getAlterUserMethod(),
+                        translating(ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, this::alterUser))
+                .async(AccessServiceGrpc.getDeleteUserMethod(), this::deleteUser)
+                .unary(AccessServiceGrpc.getListUsersMethod(), lists::users)
+                .async(
+                        AccessServiceGrpc.getCreateTokenMethod(),
+                        translating(ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, this::createToken))
+                .async(AccessServiceGrpc.getRevokeTokenMethod(), this::revokeToken)
+                .unary(AccessServiceGrpc.getListTokensMethod(), lists::tokens)
+                .async(
+                        AccessServiceGrpc.getAlterRulesMethod(),
+                        translating(ErrorReason.ERROR_REASON_INVALID_RULE, this::alterRules))
+                .unary(AccessServiceGrpc.getListRulesMethod(), lists::rules)
+                .unary(
+                        AccessServiceGrpc.getExplainAccessMethod(),
+                        translating(ErrorReason.ERROR_REASON_INVALID_RULE, this::explainAccess))
+                .async(
+                        AccessServiceGrpc.getAlterQuotaMethod(),
+                        translating(ErrorReason.ERROR_REASON_INVALID_QUOTA, this::alterQuota))
+                .unary(AccessServiceGrpc.getListQuotasMethod(), lists::quotas)
+                .build();
     }
 
-    @Override
-    public void createUser(CreateUserRequest request, StreamObserver<CreateUserResponse> response) {
-        translating(response, ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, () -> {
-            var credentials = AccessTranslation.credentials(request.getVerifiersList());
-            propose(
-                    request.getRequestId(),
-                    alterUser(request.getName(), AccessRequest.Expected.NOTHING, credentials),
-                    index -> CreateUserResponse.newBuilder()
-                            .setMetadataIndex(index)
-                            .build(),
-                    response);
-        });
+    private CompletableFuture<CreateUserResponse> createUser(CreateUserRequest request) {
+        var credentials = AccessTranslation.credentials(request.getVerifiersList());
+        return propose(
+                request.getRequestId(),
+                alterUser(request.getName(), AccessRequest.Expected.NOTHING, credentials),
+                index -> CreateUserResponse.newBuilder().setMetadataIndex(index).build());
     }
 
-    @Override
-    public void alterUser(AlterUserRequest request, StreamObserver<AlterUserResponse> response) {
-        translating(response, ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, () -> {
-            var credentials = AccessTranslation.credentials(request.getVerifiersList());
-            propose(
-                    request.getRequestId(),
-                    alterUser(request.getName(), AccessRequest.Expected.SOMETHING, credentials),
-                    index -> AlterUserResponse.newBuilder()
-                            .setMetadataIndex(index)
-                            .build(),
-                    response);
-        });
+    private CompletableFuture<AlterUserResponse> alterUser(AlterUserRequest request) {
+        var credentials = AccessTranslation.credentials(request.getVerifiersList());
+        return propose(
+                request.getRequestId(),
+                alterUser(request.getName(), AccessRequest.Expected.SOMETHING, credentials),
+                index -> AlterUserResponse.newBuilder().setMetadataIndex(index).build());
     }
 
     /// Deletes what the former password was checked by.
@@ -121,38 +127,33 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         return new AccessRequest.AlterUser(name, expected, credentials, EnumSet.allOf(ScramMechanism.class));
     }
 
-    @Override
-    public void deleteUser(DeleteUserRequest request, StreamObserver<DeleteUserResponse> response) {
-        propose(
+    private CompletableFuture<DeleteUserResponse> deleteUser(DeleteUserRequest request) {
+        return propose(
                 request.getRequestId(),
                 new AccessRequest.DeleteUser(request.getName()),
-                index -> DeleteUserResponse.newBuilder().setMetadataIndex(index).build(),
-                response);
+                index -> DeleteUserResponse.newBuilder().setMetadataIndex(index).build());
     }
 
-    @Override
-    public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> response) {
-        translating(response, ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, () -> {
-            var token = new AccessToken(
-                    request.getUser(),
-                    AccessTranslation.secret(request.getSha256()),
-                    Instant.now().plus(lifetime(request)),
-                    request.getDescription());
-            // Whatever comes of that, the machine tells whether there is room.
-            var _ = makeRoom()
-                    .whenComplete((_, _) -> propose(
-                            request.getRequestId(),
-                            new AccessRequest.CreateToken(token),
-                            // A retry is told what the first request has made.
-                            index -> CreateTokenResponse.newBuilder()
-                                    .setToken(AccessTranslation.summary(metadata.image()
-                                            .access()
-                                            .token(token.id())
-                                            .orElse(token)))
-                                    .setMetadataIndex(index)
-                                    .build(),
-                            response));
-        });
+    private CompletableFuture<CreateTokenResponse> createToken(CreateTokenRequest request) {
+        var token = new AccessToken(
+                request.getUser(),
+                AccessTranslation.secret(request.getSha256()),
+                Instant.now().plus(lifetime(request)),
+                request.getDescription());
+        // Whatever comes of that, the machine tells whether there is room.
+        return makeRoom()
+                .handle((_, _) -> token)
+                .thenCompose(_ -> propose(
+                        request.getRequestId(),
+                        new AccessRequest.CreateToken(token),
+                        // A retry is told what the first request has made.
+                        index -> CreateTokenResponse.newBuilder()
+                                .setToken(AccessTranslation.summary(metadata.image()
+                                        .access()
+                                        .token(token.id())
+                                        .orElse(token)))
+                                .setMetadataIndex(index)
+                                .build()));
     }
 
     private CompletableFuture<?> makeRoom() {
@@ -174,118 +175,68 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         return lifetime;
     }
 
-    @Override
-    public void revokeToken(RevokeTokenRequest request, StreamObserver<RevokeTokenResponse> response) {
-        propose(
+    private CompletableFuture<RevokeTokenResponse> revokeToken(RevokeTokenRequest request) {
+        return propose(
                 request.getRequestId(),
                 new AccessRequest.RevokeToken(request.getId()),
                 index ->
-                        RevokeTokenResponse.newBuilder().setMetadataIndex(index).build(),
-                response);
+                        RevokeTokenResponse.newBuilder().setMetadataIndex(index).build());
     }
 
-    @Override
-    public void alterRules(AlterRulesRequest request, StreamObserver<AlterRulesResponse> response) {
-        translating(response, ErrorReason.ERROR_REASON_INVALID_RULE, () -> {
-            var change = new AccessRequest.AlterRules(
-                    AccessTranslation.rules(request.getRemoveList()), AccessTranslation.rules(request.getAddList()));
-            var author = RequestOrigin.current().client();
-            if (!request.getForce()
-                    && !access.fixed().isSuper(author.principalName())
-                    && LockoutCheck.follows(metadata.image(), change, author)) {
-                MetadataRequests.fail(
-                        response,
-                        Problems.problem(
-                                Status.Code.FAILED_PRECONDITION,
-                                ErrorReason.ERROR_REASON_WOULD_LOCK_OUT,
-                                "you could not change rules any more, nor take this back: if that is meant, ask again"
-                                        + " with `force`"));
-                return;
-            }
-            propose(
-                    request.getRequestId(),
-                    change,
-                    index -> AlterRulesResponse.newBuilder()
-                            .setMetadataIndex(index)
-                            .build(),
-                    response);
-        });
+    private CompletableFuture<AlterRulesResponse> alterRules(AlterRulesRequest request) {
+        var change = new AccessRequest.AlterRules(
+                AccessTranslation.rules(request.getRemoveList()), AccessTranslation.rules(request.getAddList()));
+        var author = RequestOrigin.current().client();
+        if (!request.getForce()
+                && !access.fixed().isSuper(author.principalName())
+                && LockoutCheck.follows(metadata.image(), change, author)) {
+            throw new ProblemException(Problems.problem(
+                    Status.Code.FAILED_PRECONDITION,
+                    ErrorReason.ERROR_REASON_WOULD_LOCK_OUT,
+                    "you could not change rules any more, nor take this back: if that is meant, ask again"
+                            + " with `force`"));
+        }
+        return propose(
+                request.getRequestId(),
+                change,
+                index -> AlterRulesResponse.newBuilder().setMetadataIndex(index).build());
     }
 
-    @Override
-    public void explainAccess(ExplainAccessRequest request, StreamObserver<ExplainAccessResponse> response) {
-        translating(
-                response,
-                ErrorReason.ERROR_REASON_INVALID_RULE,
-                () -> MetadataRequests.answer(
-                        response, AccessLists.explanation(metadata.image(), access.fixed(), request)));
+    private ExplainAccessResponse explainAccess(ExplainAccessRequest request) {
+        return AccessLists.explanation(metadata.image(), access.fixed(), request);
     }
 
-    @Override
-    public void alterQuota(AlterQuotaRequest request, StreamObserver<AlterQuotaResponse> response) {
-        translating(response, ErrorReason.ERROR_REASON_INVALID_QUOTA, () -> {
-            var change = new AccessRequest.AlterQuota(
-                    AccessTranslation.entity(request.getSubject()),
-                    AccessTranslation.limits(request.getSetLimitsMap()),
-                    request.getDeleteLimitsList().stream()
-                            .map(AccessTranslation::quotaKey)
-                            .collect(Collectors.toSet()));
-            propose(
-                    request.getRequestId(),
-                    change,
-                    index -> AlterQuotaResponse.newBuilder()
-                            .setMetadataIndex(index)
-                            .build(),
-                    response);
-        });
-    }
-
-    @Override
-    public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> response) {
-        lists.users(request, response);
-    }
-
-    @Override
-    public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> response) {
-        lists.tokens(request, response);
-    }
-
-    @Override
-    public void listRules(ListRulesRequest request, StreamObserver<ListRulesResponse> response) {
-        lists.rules(request, response);
-    }
-
-    @Override
-    public void listQuotas(ListQuotasRequest request, StreamObserver<ListQuotasResponse> response) {
-        lists.quotas(request, response);
+    private CompletableFuture<AlterQuotaResponse> alterQuota(AlterQuotaRequest request) {
+        var change = new AccessRequest.AlterQuota(
+                AccessTranslation.entity(request.getSubject()),
+                AccessTranslation.limits(request.getSetLimitsMap()),
+                request.getDeleteLimitsList().stream()
+                        .map(AccessTranslation::quotaKey)
+                        .collect(Collectors.toSet()));
+        return propose(
+                request.getRequestId(),
+                change,
+                index -> AlterQuotaResponse.newBuilder().setMetadataIndex(index).build());
     }
 
     /// Answers once the other brokers know the change: the client may go to any of them next.
-    private <R> void propose(
-            ByteString requestId, AccessRequest request, LongFunction<R> answer, StreamObserver<R> response) {
-        MetadataRequests.id(requestId, response)
-                .ifPresent(id -> requests.propose(
-                        new MetadataCommand.AlterAccess(id, request),
-                        MetadataReply.Done.class,
-                        "",
-                        response,
-                        done -> MetadataRequests.answerWhen(
-                                spread.reached(done.index()),
-                                response,
-                                _ -> MetadataRequests.answer(response, answer.apply(done.index())))));
+    private <R> CompletableFuture<R> propose(ByteString requestId, AccessRequest request, LongFunction<R> answer) {
+        return requests.propose(
+                        new MetadataCommand.AlterAccess(MetadataRequests.id(requestId), request), index -> index)
+                .thenCompose(index -> spread.reached(index).thenApply(_ -> answer.apply(index)));
     }
 
     /// Refuses a request that cannot be translated.
-    private static void translating(StreamObserver<?> response, ErrorReason reason, Runnable work) {
-        try {
-            work.run();
-        } catch (IllegalArgumentException e) {
-            MetadataRequests.fail(
-                    response,
-                    Problems.problem(
-                            Status.Code.INVALID_ARGUMENT,
-                            reason,
-                            ServerProblems.shortened(String.valueOf(e.getMessage()))));
-        }
+    private static <Q, R> Function<Q, R> translating(ErrorReason reason, Function<Q, R> method) {
+        return request -> {
+            try {
+                return method.apply(request);
+            } catch (IllegalArgumentException e) {
+                throw new ProblemException(Problems.problem(
+                        Status.Code.INVALID_ARGUMENT,
+                        reason,
+                        ServerProblems.shortened(String.valueOf(e.getMessage()))));
+            }
+        };
     }
 }

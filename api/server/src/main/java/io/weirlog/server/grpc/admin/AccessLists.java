@@ -3,7 +3,6 @@ package io.weirlog.server.grpc.admin;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.AccessDecision;
 import io.weirlog.metadata.access.AccessExplanation;
@@ -15,8 +14,8 @@ import io.weirlog.metadata.access.Quota;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.metadata.core.AccessChecks;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.AccessTranslation;
 import io.weirlog.server.security.FixedRights;
 import io.weirlog.v1.AclRule;
@@ -35,7 +34,6 @@ import io.weirlog.v1.SubjectQuota;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Tells who may do what. Credentials stay here: what is told of them is that they are there.
@@ -46,93 +44,69 @@ final class AccessLists {
         this.metadata = metadata;
     }
 
-    void users(ListUsersRequest request, StreamObserver<ListUsersResponse> response) {
+    ListUsersResponse users(ListUsersRequest request) {
         var image = metadata.image();
         var rest = image.access().users().stream().filter(user -> user.user().compareTo(request.getPageToken()) > 0);
-        answer(request.getPageSize(), response, () -> {
-            var page = Page.of(rest, request.getPageSize(), UserCredentials::user);
-            return ListUsersResponse.newBuilder()
-                    .addAllUsers(page.items().stream()
-                            .map(AccessTranslation::summary)
-                            .toList())
-                    .setNextPageToken(page.nextToken())
-                    .setMetadataIndex(image.index())
-                    .build();
-        });
+        Page.checkSize(request.getPageSize());
+        var page = Page.of(rest, request.getPageSize(), UserCredentials::user);
+        return ListUsersResponse.newBuilder()
+                .addAllUsers(
+                        page.items().stream().map(AccessTranslation::summary).toList())
+                .setNextPageToken(page.nextToken())
+                .setMetadataIndex(image.index())
+                .build();
     }
 
-    void tokens(ListTokensRequest request, StreamObserver<ListTokensResponse> response) {
+    ListTokensResponse tokens(ListTokensRequest request) {
         var image = metadata.image();
         var rest = image.access().tokens().stream().filter(token -> token.id().compareTo(request.getPageToken()) > 0);
-        answer(request.getPageSize(), response, () -> {
-            var page = Page.of(rest, request.getPageSize(), AccessToken::id);
-            return ListTokensResponse.newBuilder()
-                    .addAllTokens(page.items().stream()
-                            .map(AccessTranslation::summary)
-                            .toList())
-                    .setNextPageToken(page.nextToken())
-                    .setMetadataIndex(image.index())
-                    .build();
-        });
+        Page.checkSize(request.getPageSize());
+        var page = Page.of(rest, request.getPageSize(), AccessToken::id);
+        return ListTokensResponse.newBuilder()
+                .addAllTokens(
+                        page.items().stream().map(AccessTranslation::summary).toList())
+                .setNextPageToken(page.nextToken())
+                .setMetadataIndex(image.index())
+                .build();
     }
 
-    void rules(ListRulesRequest request, StreamObserver<ListRulesResponse> response) {
+    ListRulesResponse rules(ListRulesRequest request) {
         var image = metadata.image();
         var rules = request.hasPrincipal()
                 ? image.access().rules(request.getPrincipal()).stream()
                 : image.access().rules();
-        answer(request.getPageSize(), response, () -> {
-            var last = last(request.getPageToken(), AclRule.parser()).map(AccessTranslation::rule);
-            var page = Page.of(
-                    behind(rules, last, Function.identity()),
-                    request.getPageSize(),
-                    rule -> token(AccessTranslation.rule(rule).toByteString()));
-            return ListRulesResponse.newBuilder()
-                    .addAllRules(AccessTranslation.aclRules(page.items()))
-                    .setNextPageToken(page.nextToken())
-                    .setMetadataIndex(image.index())
-                    .build();
-        });
+        Page.checkSize(request.getPageSize());
+        var last = last(request.getPageToken(), AclRule.parser(), AccessTranslation::rule);
+        var page = Page.of(
+                behind(rules, last, Function.identity()),
+                request.getPageSize(),
+                rule -> token(AccessTranslation.rule(rule).toByteString()));
+        return ListRulesResponse.newBuilder()
+                .addAllRules(AccessTranslation.aclRules(page.items()))
+                .setNextPageToken(page.nextToken())
+                .setMetadataIndex(image.index())
+                .build();
     }
 
-    void quotas(ListQuotasRequest request, StreamObserver<ListQuotasResponse> response) {
+    ListQuotasResponse quotas(ListQuotasRequest request) {
         var image = metadata.image();
         var quotas = image.access().quotas().stream();
-        answer(request.getPageSize(), response, () -> {
-            var last = last(request.getPageToken(), QuotaSubject.parser()).map(AccessTranslation::entity);
-            var page = Page.of(
-                    behind(quotas, last, Quota::entity),
-                    request.getPageSize(),
-                    quota -> token(AccessTranslation.subject(quota.entity()).toByteString()));
-            return ListQuotasResponse.newBuilder()
-                    .addAllQuotas(page.items().stream()
-                            .map(quota -> SubjectQuota.newBuilder()
-                                    .setSubject(AccessTranslation.subject(quota.entity()))
-                                    .putAllLimits(AccessTranslation.limitTexts(quota.limits()))
-                                    .build())
-                            .toList())
-                    .setNextPageToken(page.nextToken())
-                    .setMetadataIndex(image.index())
-                    .build();
-        });
-    }
-
-    /// @param listing makes the page, or throws [IllegalArgumentException] for a token that is none
-    private static <R> void answer(int pageSize, StreamObserver<R> response, Supplier<R> listing) {
-        var problem = Page.sizeProblem(pageSize);
-        if (problem.isPresent()) {
-            MetadataRequests.fail(response, problem.get());
-            return;
-        }
-        R page;
-        try {
-            page = listing.get();
-        } catch (IllegalArgumentException e) {
-            MetadataRequests.fail(
-                    response, ServerProblems.invalidRequest("`page_token` is not the one of the page before"));
-            return;
-        }
-        MetadataRequests.answer(response, page);
+        Page.checkSize(request.getPageSize());
+        var last = last(request.getPageToken(), QuotaSubject.parser(), AccessTranslation::entity);
+        var page = Page.of(
+                behind(quotas, last, Quota::entity),
+                request.getPageSize(),
+                quota -> token(AccessTranslation.subject(quota.entity()).toByteString()));
+        return ListQuotasResponse.newBuilder()
+                .addAllQuotas(page.items().stream()
+                        .map(quota -> SubjectQuota.newBuilder()
+                                .setSubject(AccessTranslation.subject(quota.entity()))
+                                .putAllLimits(AccessTranslation.limitTexts(quota.limits()))
+                                .build())
+                        .toList())
+                .setNextPageToken(page.nextToken())
+                .setMetadataIndex(image.index())
+                .build();
     }
 
     private static <T, K extends Comparable<K>> Stream<T> behind(
@@ -145,14 +119,14 @@ final class AccessLists {
     }
 
     /// The last item of the page before, if there was one.
-    private static <M> Optional<M> last(String pageToken, Parser<M> parser) {
+    private static <M, K> Optional<K> last(String pageToken, Parser<M> parser, Function<M, K> key) {
         if (pageToken.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(parser.parseFrom(Base64.getUrlDecoder().decode(pageToken)));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no page token", e);
+            return Optional.of(key.apply(parser.parseFrom(Base64.getUrlDecoder().decode(pageToken))));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw ProblemException.invalid("`page_token` is not the one of the page before");
         }
     }
 

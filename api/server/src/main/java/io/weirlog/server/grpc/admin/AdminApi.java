@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -16,50 +16,33 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AlterReassignmentsRequest;
-import io.weirlog.v1.AlterReassignmentsResponse;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.AlterTopicResponse;
 import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.CreatePartitionsResponse;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.CreateTopicResponse;
-import io.weirlog.v1.DeleteRecordsRequest;
-import io.weirlog.v1.DeleteRecordsResponse;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DeleteTopicResponse;
-import io.weirlog.v1.DescribeReplicasRequest;
-import io.weirlog.v1.DescribeReplicasResponse;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.DescribeTopicResponse;
-import io.weirlog.v1.ElectLeadersRequest;
-import io.weirlog.v1.ElectLeadersResponse;
-import io.weirlog.v1.ListReassignmentsRequest;
-import io.weirlog.v1.ListReassignmentsResponse;
-import io.weirlog.v1.ListTopicConfigsRequest;
 import io.weirlog.v1.ListTopicConfigsResponse;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ListTopicsResponse;
-import io.weirlog.v1.MeasureTopicsRequest;
-import io.weirlog.v1.MeasureTopicsResponse;
-import io.weirlog.v1.PlanReassignmentRequest;
-import io.weirlog.v1.PlanReassignmentResponse;
-import io.weirlog.v1.SkipLostRecordsRequest;
-import io.weirlog.v1.SkipLostRecordsResponse;
 import io.weirlog.v1.TopicSummary;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /// `weirlog.v1.AdminService`: translates; the metadata machine decides.
-public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
-    private static final int PAGE_SIZE_DEFAULT = 500;
-    private static final int PAGE_SIZE_MAX = 5000;
+public final class AdminApi {
 
     /// What a topic of the cluster's own lives by: groups and transactions would be lost, or have no coordinator.
     private static final Set<String> KEEPING_CONFIGS = Set.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.IMPORTING);
@@ -101,13 +84,31 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
         this.changes = new TopicChanges(topics, requests, openings, descriptions, reports, newTopics);
     }
 
-    @Override
-    public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> response) {
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(AdminServiceGrpc.getServiceDescriptor())
+                .async(AdminServiceGrpc.getCreateTopicMethod(), this::createTopic)
+                .async(AdminServiceGrpc.getDeleteTopicMethod(), this::deleteTopic)
+                .async(AdminServiceGrpc.getAlterTopicMethod(), this::alterTopic)
+                .async(AdminServiceGrpc.getCreatePartitionsMethod(), this::createPartitions)
+                .unary(AdminServiceGrpc.getListTopicsMethod(), this::listTopics)
+                .unary(AdminServiceGrpc.getDescribeTopicMethod(), this::describeTopic)
+                .unary(AdminServiceGrpc.getListTopicConfigsMethod(), _ -> listTopicConfigs())
+                .async(AdminServiceGrpc.getMeasureTopicsMethod(), measures::measure)
+                .async(AdminServiceGrpc.getElectLeadersMethod(), changes::electLeaders)
+                .async(AdminServiceGrpc.getAlterReassignmentsMethod(), changes::alterReassignments)
+                .unary(AdminServiceGrpc.getListReassignmentsMethod(), _ -> reassignments.list())
+                .unary(AdminServiceGrpc.getPlanReassignmentMethod(), reassignments::plan)
+                .unary(AdminServiceGrpc.getDescribeReplicasMethod(), reassignments::describeReplicas)
+                .async(AdminServiceGrpc.getDeleteRecordsMethod(), deletions::deleteRecords)
+                .async(AdminServiceGrpc.getSkipLostRecordsMethod(), skips::skip)
+                .build();
+    }
+
+    private CompletableFuture<AlterTopicResponse> alterTopic(AlterTopicRequest request) {
         if (isInternal(request.getName()) && KEEPING_CONFIGS.stream().anyMatch(key -> names(request, key))) {
-            MetadataRequests.fail(response, ServerProblems.internalTopic(request.getName()));
-            return;
+            throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        changes.alterTopic(request, response);
+        return changes.alterTopic(request);
     }
 
     private static boolean names(AlterTopicRequest request, String config) {
@@ -119,60 +120,15 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
         return InternalTopics.isInternal(topic, topics.image().featureLevel());
     }
 
-    @Override
-    public void createPartitions(CreatePartitionsRequest request, StreamObserver<CreatePartitionsResponse> response) {
+    private CompletableFuture<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
         if (isInternal(request.getName())) {
             // The number says where each group and transactional id lies: all would be looked for elsewhere.
-            MetadataRequests.fail(response, ServerProblems.internalTopic(request.getName()));
-            return;
+            throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        changes.createPartitions(request, response);
+        return changes.createPartitions(request);
     }
 
-    @Override
-    public void electLeaders(ElectLeadersRequest request, StreamObserver<ElectLeadersResponse> response) {
-        changes.electLeaders(request, response);
-    }
-
-    @Override
-    public void alterReassignments(
-            AlterReassignmentsRequest request, StreamObserver<AlterReassignmentsResponse> response) {
-        changes.alterReassignments(request, response);
-    }
-
-    @Override
-    public void listReassignments(
-            ListReassignmentsRequest request, StreamObserver<ListReassignmentsResponse> response) {
-        MetadataRequests.answer(response, reassignments.list());
-    }
-
-    @Override
-    public void planReassignment(PlanReassignmentRequest request, StreamObserver<PlanReassignmentResponse> response) {
-        reassignments.plan(request, response);
-    }
-
-    @Override
-    public void describeReplicas(DescribeReplicasRequest request, StreamObserver<DescribeReplicasResponse> response) {
-        reassignments.describeReplicas(request, response);
-    }
-
-    @Override
-    public void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> response) {
-        deletions.deleteRecords(request, response);
-    }
-
-    @Override
-    public void skipLostRecords(SkipLostRecordsRequest request, StreamObserver<SkipLostRecordsResponse> response) {
-        skips.skip(request, response);
-    }
-
-    @Override
-    public void measureTopics(MeasureTopicsRequest request, StreamObserver<MeasureTopicsResponse> response) {
-        measures.measure(request, response);
-    }
-
-    @Override
-    public void listTopicConfigs(ListTopicConfigsRequest request, StreamObserver<ListTopicConfigsResponse> response) {
+    private ListTopicConfigsResponse listTopicConfigs() {
         var answer = ListTopicConfigsResponse.newBuilder();
         for (var key : TopicConfigs.keys().values()) {
             if (key.since() <= topics.image().featureLevel()) {
@@ -183,48 +139,27 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
                         .setAllowed(key.type().words());
             }
         }
-        MetadataRequests.answer(response, answer.build());
+        return answer.build();
     }
 
-    @Override
-    public void createTopic(CreateTopicRequest request, StreamObserver<CreateTopicResponse> response) {
+    private CompletableFuture<CreateTopicResponse> createTopic(CreateTopicRequest request) {
         if (InternalTopics.isReserved(request.getName())) {
-            MetadataRequests.fail(response, ServerProblems.internalTopic(request.getName()));
-            return;
+            throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        if (TopicChanges.refused(request.getReplicasList(), response)) {
-            return;
-        }
-        MetadataRequests.id(request.getRequestId(), response).ifPresent(id -> createTopic(id, request, response));
-    }
-
-    private void createTopic(
-            RequestId requestId, CreateTopicRequest request, StreamObserver<CreateTopicResponse> response) {
+        TopicChanges.checkBrokerIds(request.getReplicasList());
         var configs = new RequestedConfigs(topics.image(), newTopics);
-        var command = createCommand(requestId, request, configs);
-        var problem = configs.problem(request, command);
-        if (problem.isPresent()) {
-            MetadataRequests.fail(response, problem.get());
-            return;
-        }
+        var command = createCommand(MetadataRequests.id(request.getRequestId()), request, configs);
+        ProblemException.throwIfPresent(configs.problem(request, command));
         if (request.getValidateOnly()) {
-            var reply = topics.image().dryRun(command);
-            if (reply instanceof MetadataReply.Rejected rejected) {
-                MetadataRequests.fail(response, Rejections.problem(rejected, request.getName()));
-            } else {
-                MetadataRequests.answer(response, CreateTopicResponse.getDefaultInstance());
-            }
-            return;
+            MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
+            return CompletableFuture.completedFuture(CreateTopicResponse.getDefaultInstance());
         }
-        if (quota.refuses(command, command.topic().partitions(), response)) {
-            return;
-        }
-        requests.propose(
+        quota.charge(command, command.topic().partitions());
+        return requests.propose(
                 command,
                 MetadataReply.TopicCreated.class,
                 request.getName(),
-                response,
-                created -> created(request.getName(), created, response));
+                created -> created(request.getName(), created));
     }
 
     private MetadataCommand.CreateTopic createCommand(
@@ -250,107 +185,67 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
     }
 
     /// Answers once the new topic's partitions can be used wherever they are led, so that a client may write at once.
-    private void created(
-            String name, MetadataReply.TopicCreated created, StreamObserver<CreateTopicResponse> response) {
+    private CreateTopicResponse created(String name, MetadataReply.TopicCreated created) {
         var topic = topics.image().topic(created.id());
         if (topic.isEmpty()) {
             // A retry under the same request id, after somebody has deleted the topic again.
-            MetadataRequests.fail(response, ServerProblems.unknownTopic(name));
-            return;
+            throw new ProblemException(ServerProblems.unknownTopic(name));
         }
         openings.await(topic.get());
-        MetadataRequests.answer(
-                response,
-                CreateTopicResponse.newBuilder()
-                        .setTopic(descriptions.describe(topic.get()))
-                        .setMetadataIndex(topics.image().index())
-                        .build());
+        return CreateTopicResponse.newBuilder()
+                .setTopic(descriptions.describe(topic.get()))
+                .setMetadataIndex(topics.image().index())
+                .build();
     }
 
-    @Override
-    public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> response) {
+    private CompletableFuture<DeleteTopicResponse> deleteTopic(DeleteTopicRequest request) {
         if (isInternal(request.getName())) {
-            MetadataRequests.fail(response, ServerProblems.internalTopic(request.getName()));
-            return;
+            throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        MetadataRequests.id(request.getRequestId(), response).ifPresent(id -> deleteTopic(id, request, response));
-    }
-
-    private void deleteTopic(
-            RequestId requestId, DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> response) {
-        MetadataCommand command;
+        var requestId = MetadataRequests.id(request.getRequestId());
         if (request.hasTopicId() && request.getTopicId().isEmpty()) {
-            MetadataRequests.fail(
-                    response,
-                    ServerProblems.invalidRequest("`topic_id` is empty: give the topic's own, or leave it out"));
-            return;
+            throw ProblemException.invalid("`topic_id` is empty: give the topic's own, or leave it out");
         }
-        if (request.hasTopicId()) {
-            var found = topics.find(request.getName(), request.getTopicId(), OptionalInt.empty());
-            if (found instanceof TopicLookup.Found.Nothing(var problem)) {
-                MetadataRequests.fail(response, problem);
-                return;
-            }
-            command = new MetadataCommand.DeleteTopic(
-                    requestId, TopicId.fromBytes(request.getTopicId().toByteArray()));
-        } else {
-            command = new MetadataCommand.DeleteTopic(requestId, request.getName());
-        }
-        requests.propose(
+        var command = request.hasTopicId()
+                ? new MetadataCommand.DeleteTopic(
+                        requestId,
+                        topics.require(request.getName(), request.getTopicId(), OptionalInt.empty())
+                                .id())
+                : new MetadataCommand.DeleteTopic(requestId, request.getName());
+        return requests.propose(
                 command,
                 MetadataReply.TopicDeleted.class,
                 request.getName(),
-                response,
-                deleted -> MetadataRequests.answer(
-                        response,
-                        DeleteTopicResponse.newBuilder()
-                                .setMetadataIndex(deleted.index())
-                                .build()));
+                deleted -> DeleteTopicResponse.newBuilder()
+                        .setMetadataIndex(deleted.index())
+                        .build());
     }
 
-    @Override
-    public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> response) {
-        if (request.getPageSize() < 0 || request.getPageSize() > PAGE_SIZE_MAX) {
-            MetadataRequests.fail(
-                    response, ServerProblems.invalidRequest("`page_size` must be between 0 and " + PAGE_SIZE_MAX));
-            return;
-        }
-        var size = request.getPageSize() == 0 ? PAGE_SIZE_DEFAULT : request.getPageSize();
+    private ListTopicsResponse listTopics(ListTopicsRequest request) {
+        Page.checkSize(request.getPageSize());
         var image = topics.image();
-        // The token is the last name of the page before: pages stay right while topics come and go.
         var rights = CallRights.current();
-        List<TopicSummary> page = image.topicsAfter(request.getPageToken()).stream()
+        var rest = image.topicsAfter(request.getPageToken()).stream()
                 .filter(topic -> rights.seesTopic(topic.name()))
-                .limit(size + 1L)
-                .map(TopicDescriptions::summarize)
-                .toList();
-        var answer = ListTopicsResponse.newBuilder().setMetadataIndex(image.index());
-        if (page.size() > size) {
-            page = page.subList(0, size);
-            answer.setNextPageToken(page.getLast().getName());
-        }
-        MetadataRequests.answer(response, answer.addAllTopics(page).build());
+                .map(TopicDescriptions::summarize);
+        var page = Page.of(rest, request.getPageSize(), TopicSummary::getName);
+        return ListTopicsResponse.newBuilder()
+                .addAllTopics(page.items())
+                .setNextPageToken(page.nextToken())
+                .setMetadataIndex(image.index())
+                .build();
     }
 
-    @Override
-    public void describeTopic(DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> response) {
+    private DescribeTopicResponse describeTopic(DescribeTopicRequest request) {
         if (request.getSkipPartitions() < 0 || request.getMaxPartitions() < 0) {
-            MetadataRequests.fail(
-                    response,
-                    ServerProblems.invalidRequest("`skip_partitions` and `max_partitions` must be at least 0"));
-            return;
+            throw ProblemException.invalid("`skip_partitions` and `max_partitions` must be at least 0");
         }
         int max = request.hasMaxPartitions() ? request.getMaxPartitions() : Integer.MAX_VALUE;
         var index = topics.image().index();
-        switch (topics.find(request.getName(), ByteString.EMPTY, OptionalInt.empty())) {
-            case TopicLookup.Found.Nothing(var problem) -> MetadataRequests.fail(response, problem);
-            case TopicLookup.Found.Topic(var topic) ->
-                MetadataRequests.answer(
-                        response,
-                        DescribeTopicResponse.newBuilder()
-                                .setTopic(descriptions.describe(topic, request.getSkipPartitions(), max))
-                                .setMetadataIndex(index)
-                                .build());
-        }
+        var topic = topics.require(request.getName(), ByteString.EMPTY, OptionalInt.empty());
+        return DescribeTopicResponse.newBuilder()
+                .setTopic(descriptions.describe(topic, request.getSkipPartitions(), max))
+                .setMetadataIndex(index)
+                .build();
     }
 }

@@ -1,13 +1,11 @@
 package io.weirlog.server.grpc.admin;
 
-import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.controller.LeadershipsToMove;
 import io.weirlog.metadata.core.Feature;
@@ -26,9 +24,10 @@ import io.weirlog.server.explain.StrayNotices;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.v1.Broker;
-import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CheckHealthResponse;
 import io.weirlog.v1.CheckStopRequest;
 import io.weirlog.v1.CheckStopResponse;
@@ -39,32 +38,24 @@ import io.weirlog.v1.DescribeClusterResponse;
 import io.weirlog.v1.DrainBrokerRequest;
 import io.weirlog.v1.DrainBrokerResponse;
 import io.weirlog.v1.FeatureLevel;
-import io.weirlog.v1.ListClientsRequest;
-import io.weirlog.v1.ListClientsResponse;
-import io.weirlog.v1.ListDirectoriesRequest;
-import io.weirlog.v1.ListDirectoriesResponse;
 import io.weirlog.v1.NamedPartition;
 import io.weirlog.v1.PartitionLeader;
-import io.weirlog.v1.ScrubTopicRequest;
-import io.weirlog.v1.ScrubTopicResponse;
 import io.weirlog.v1.TopicLeaders;
 import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UnregisterBrokerResponse;
 import io.weirlog.v1.UpgradeClusterRequest;
 import io.weirlog.v1.UpgradeClusterResponse;
-import io.weirlog.wire.Problems;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /// `weirlog.v1.ClusterService`.
-public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase {
+public final class ClusterApi {
     private static final int TOPICS_MAX = 1000;
     private static final int PARTITIONS_NAMED_MAX = 100;
 
@@ -96,24 +87,31 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
         this.scrubs = new TopicScrubs(topics, observations);
     }
 
-    @Override
-    public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> response) {
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
+                .async(ClusterServiceGrpc.getDescribeClusterMethod(), this::describeCluster)
+                .async(ClusterServiceGrpc.getCheckHealthMethod(), _ -> checkHealth())
+                .async(ClusterServiceGrpc.getCheckStopMethod(), this::checkStop)
+                .async(ClusterServiceGrpc.getListDirectoriesMethod(), _ -> observations.listDirectories())
+                .async(ClusterServiceGrpc.getListClientsMethod(), observations::listClients)
+                .async(ClusterServiceGrpc.getScrubTopicMethod(), scrubs::scrub)
+                .async(ClusterServiceGrpc.getDrainBrokerMethod(), this::drainBroker)
+                .async(ClusterServiceGrpc.getUnregisterBrokerMethod(), this::unregisterBroker)
+                .async(ClusterServiceGrpc.getUpgradeClusterMethod(), this::upgradeCluster)
+                .build();
+    }
+
+    private CompletableFuture<DescribeClusterResponse> describeCluster(DescribeClusterRequest request) {
         if (request.getTopicsCount() > TOPICS_MAX) {
-            response.onError(Problems.toStatus(ServerProblems.invalidRequest(
-                    "a request names at most " + TOPICS_MAX + " topics, not " + request.getTopicsCount())));
-            return;
+            throw ProblemException.invalid(
+                    "a request names at most " + TOPICS_MAX + " topics, not " + request.getTopicsCount());
         }
         var image = topics.image();
         var rights = CallRights.current();
-        if (request.getWithVersions()) {
-            var _ = snapshots
-                    .versions()
-                    .ask(image)
-                    .thenAccept(versions ->
-                            MetadataRequests.answer(response, description(image, request, rights, versions)));
-        } else {
-            MetadataRequests.answer(response, description(image, request, rights, Map.of()));
-        }
+        var versions = request.getWithVersions()
+                ? snapshots.versions().ask(image)
+                : CompletableFuture.completedFuture(Map.<BrokerId, String>of());
+        return versions.thenApply(known -> description(image, request, rights, known));
     }
 
     private DescribeClusterResponse description(
@@ -167,11 +165,9 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
                 .setFeatureLevelMax(broker.features().max());
     }
 
-    @Override
-    public void checkHealth(CheckHealthRequest request, StreamObserver<CheckHealthResponse> response) {
+    private CompletableFuture<CheckHealthResponse> checkHealth() {
         var leaderless = LeaderlessPartitions.in(topics.image(), ClusterHealth.EXPLAINED_MAX);
-        MetadataRequests.answerWhen(
-                snapshots.take(leaderless), response, snapshot -> MetadataRequests.answer(response, health(snapshot)));
+        return snapshots.take(leaderless).thenApply(this::health);
     }
 
     private CheckHealthResponse health(Snapshot snapshot) {
@@ -184,47 +180,21 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
         return answer.build();
     }
 
-    @Override
-    public void listDirectories(ListDirectoriesRequest request, StreamObserver<ListDirectoriesResponse> response) {
-        observations.listDirectories(response);
-    }
-
-    @Override
-    public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> response) {
-        observations.listClients(request, response);
-    }
-
-    @Override
-    public void scrubTopic(ScrubTopicRequest request, StreamObserver<ScrubTopicResponse> response) {
-        scrubs.scrub(request, response);
-    }
-
-    @Override
-    public void checkStop(CheckStopRequest request, StreamObserver<CheckStopResponse> response) {
+    private CompletableFuture<CheckStopResponse> checkStop(CheckStopRequest request) {
         var image = topics.image();
-        var broker = find(image, request.getBrokerId());
-        if (broker.isEmpty()) {
-            response.onError(Problems.toStatus(ServerProblems.unknownBroker(request.getBrokerId())));
-            return;
-        }
-        MetadataRequests.answerWhen(
-                snapshots.voters().get(),
-                response,
-                quorum -> answer(
-                        image,
-                        broker.get(),
-                        quorum.map(known -> known.againstStopOf(request.getBrokerId())),
-                        response));
+        var broker = Brokers.require(image, request.getBrokerId());
+        return snapshots
+                .voters()
+                .get()
+                .thenApply(quorum ->
+                        answer(image, broker, quorum.map(known -> known.againstStopOf(request.getBrokerId()))));
     }
 
     /// @param silentControllers empty if no active controller answers: then the next stop could be the one too many
-    private static void answer(
-            MetadataImage image,
-            BrokerImage broker,
-            Optional<List<Integer>> silentControllers,
-            StreamObserver<CheckStopResponse> response) {
+    private static CheckStopResponse answer(
+            MetadataImage image, BrokerImage broker, Optional<List<Integer>> silentControllers) {
         var check = image.canStop(broker.id());
-        response.onNext(CheckStopResponse.newBuilder()
+        return CheckStopResponse.newBuilder()
                 .setSafe(check.isSafe() && silentControllers.equals(Optional.of(List.of())))
                 .addAllSilentControllers(silentControllers.orElse(List.of()))
                 .addAllUnavailable(named(image, check.unavailable()))
@@ -233,8 +203,7 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
                 .setDraining(broker.draining())
                 .setFenced(broker.fenced())
                 .setMetadataIndex(image.index())
-                .build());
-        response.onCompleted();
+                .build();
     }
 
     private static List<NamedPartition> named(MetadataImage image, List<TopicPartition> partitions) {
@@ -248,26 +217,15 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
                 .toList();
     }
 
-    private static Optional<BrokerImage> find(MetadataImage image, int id) {
-        return id < 0 ? Optional.empty() : image.broker(new BrokerId(id));
-    }
-
-    @Override
-    public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> response) {
-        var broker = find(topics.image(), request.getBrokerId());
-        if (broker.isEmpty()) {
-            response.onError(Problems.toStatus(ServerProblems.unknownBroker(request.getBrokerId())));
-            return;
-        }
-        var epoch = broker.get().epoch();
-        propose(
-                request.getRequestId(),
-                id -> request.getCancel()
-                        ? cancelOfDrain(id, broker.get())
-                        : new MetadataCommand.DrainBroker(id, broker.get().id(), epoch),
+    private CompletableFuture<DrainBrokerResponse> drainBroker(DrainBrokerRequest request) {
+        var broker = Brokers.require(topics.image(), request.getBrokerId());
+        var id = MetadataRequests.id(request.getRequestId());
+        return requests.propose(
+                request.getCancel()
+                        ? cancelOfDrain(id, broker)
+                        : new MetadataCommand.DrainBroker(id, broker.id(), broker.epoch()),
                 index ->
-                        DrainBrokerResponse.newBuilder().setMetadataIndex(index).build(),
-                response);
+                        DrainBrokerResponse.newBuilder().setMetadataIndex(index).build());
     }
 
     private MetadataCommand cancelOfDrain(RequestId id, BrokerImage broker) {
@@ -276,31 +234,22 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
                 : new MetadataCommand.UnfenceBroker(id, broker.id(), broker.epoch());
     }
 
-    @Override
-    public void unregisterBroker(UnregisterBrokerRequest request, StreamObserver<UnregisterBrokerResponse> response) {
-        var broker = find(topics.image(), request.getBrokerId());
-        if (broker.isEmpty()) {
-            response.onError(Problems.toStatus(ServerProblems.unknownBroker(request.getBrokerId())));
-            return;
-        }
-        propose(
-                request.getRequestId(),
-                id -> new MetadataCommand.UnregisterBroker(
-                        id, broker.get().id(), broker.get().epoch()),
+    private CompletableFuture<UnregisterBrokerResponse> unregisterBroker(UnregisterBrokerRequest request) {
+        var broker = Brokers.require(topics.image(), request.getBrokerId());
+        var id = MetadataRequests.id(request.getRequestId());
+        return requests.propose(
+                new MetadataCommand.UnregisterBroker(id, broker.id(), broker.epoch()),
                 index -> UnregisterBrokerResponse.newBuilder()
                         .setMetadataIndex(index)
-                        .build(),
-                response);
+                        .build());
     }
 
-    @Override
-    public void upgradeCluster(UpgradeClusterRequest request, StreamObserver<UpgradeClusterResponse> response) {
+    private CompletableFuture<UpgradeClusterResponse> upgradeCluster(UpgradeClusterRequest request) {
         var image = topics.image();
         int level = request.hasFeatureLevel() ? request.getFeatureLevel() : image.featureLevelMax();
         var taken = InternalTopics.taken(image, level);
         if (taken.isPresent()) {
-            MetadataRequests.fail(response, ServerProblems.nameTaken(taken.get(), level));
-            return;
+            throw new ProblemException(ServerProblems.nameTaken(taken.get(), level));
         }
         var answer = UpgradeClusterResponse.newBuilder()
                 .setFeatureLevelBefore(image.featureLevel())
@@ -308,17 +257,14 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
                 .addAllNewerLevels(newerThan(image.featureLevel()));
         if (request.getDryRun()) {
             var command = new MetadataCommand.FinalizeFeatureLevel(new RequestId(UUID.randomUUID()), level);
-            answer(
-                    image.dryRun(command),
-                    _ -> answer.setMetadataIndex(image.index()).build(),
-                    response);
-            return;
+            MetadataRequests.accepted(image.dryRun(command), "");
+            return CompletableFuture.completedFuture(
+                    answer.setMetadataIndex(image.index()).build());
         }
-        propose(
-                request.getRequestId(),
-                id -> new MetadataCommand.FinalizeFeatureLevel(id, level),
-                index -> answer.setMetadataIndex(index).build(),
-                response);
+        var id = MetadataRequests.id(request.getRequestId());
+        return requests.propose(
+                new MetadataCommand.FinalizeFeatureLevel(id, level),
+                index -> answer.setMetadataIndex(index).build());
     }
 
     private static List<FeatureLevel> newerThan(int featureLevel) {
@@ -328,32 +274,6 @@ public final class ClusterApi extends ClusterServiceGrpc.ClusterServiceImplBase 
                         .addAllChanges(Feature.changesOf(level))
                         .build())
                 .toList();
-    }
-
-    private <R> void propose(
-            ByteString requestId,
-            Function<RequestId, MetadataCommand> command,
-            LongFunction<R> answer,
-            StreamObserver<R> response) {
-        MetadataRequests.id(requestId, response)
-                .ifPresent(id -> requests.propose(
-                        command.apply(id),
-                        MetadataReply.Done.class,
-                        "",
-                        response,
-                        done -> MetadataRequests.answer(response, answer.apply(done.index()))));
-    }
-
-    private static <R> void answer(MetadataReply reply, LongFunction<R> answer, StreamObserver<R> response) {
-        if (reply instanceof MetadataReply.Done(var index)) {
-            response.onNext(answer.apply(index));
-            response.onCompleted();
-        } else {
-            response.onError(Problems.toStatus(
-                    reply instanceof MetadataReply.Rejected rejected
-                            ? Rejections.problem(rejected, "")
-                            : ServerProblems.internal("unexpected reply: " + reply)));
-        }
     }
 
     private TopicLeaders leaders(TopicImage topic) {

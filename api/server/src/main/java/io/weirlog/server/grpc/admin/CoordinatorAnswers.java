@@ -2,19 +2,18 @@ package io.weirlog.server.grpc.admin;
 
 import io.grpc.Context;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.grpc.group.GroupsApi;
 import io.weirlog.server.grpc.transaction.TransactionApi;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTransactionsRequest;
-import io.weirlog.v1.ListTransactionsResponse;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.TransactionState;
 import io.weirlog.v1.TransactionSummary;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Asks the coordinators of groups and transactions, wherever they are, and waits for a few seconds only.
@@ -43,22 +41,15 @@ final class CoordinatorAnswers {
         this.transactions = transactions;
     }
 
-    /// What came of a question.
-    sealed interface Answer<R> {
-        record Told<R>(R message) implements Answer<R> {}
-
-        record Refused<R>(Problem problem) implements Answer<R> {}
-    }
-
-    CompletableFuture<Answer<DescribeGroupResponse>> group(String id) {
+    CompletableFuture<DescribeGroupResponse> group(String id) {
         var request = DescribeGroupRequest.newBuilder().setGroupId(id).build();
-        return ask(answer -> groups.describeGroup(request, answer));
+        return soon(groups.describeGroup(request));
     }
 
-    CompletableFuture<Answer<DescribeTransactionResponse>> transaction(String id) {
+    CompletableFuture<DescribeTransactionResponse> transaction(String id) {
         var request =
                 DescribeTransactionRequest.newBuilder().setTransactionalId(id).build();
-        return ask(answer -> transactions.describeTransaction(request, answer));
+        return soon(transactions.describeTransaction(request));
     }
 
     /// The transactions that have not ended, by the ids of their producers: the first thousands of them. Nothing if
@@ -74,17 +65,16 @@ final class CoordinatorAnswers {
                         TransactionState.TRANSACTION_STATE_ABORTING))
                 .build();
         // All of them, whichever thread this is: the others' times are told too.
-        return this.<ListTransactionsResponse>ask(
-                        answer -> Context.ROOT.run(() -> transactions.listTransactions(request, answer)))
-                .thenApply(answer -> switch (answer) {
-                    case Answer.Refused<ListTransactionsResponse> _ -> Map.of();
-                    case Answer.Told<ListTransactionsResponse>(var listed) ->
-                        listed.getTransactionsList().stream()
+        var listed = CompletableFuture.completedFuture(request)
+                .thenComposeAsync(transactions::listTransactions, Context.ROOT::run);
+        return soon(listed)
+                .handle((page, failure) -> failure != null
+                        ? Map.of()
+                        : page.getTransactionsList().stream()
                                 .collect(Collectors.toMap(
                                         TransactionSummary::getProducerId,
                                         one -> transaction(one, rights),
-                                        (first, _) -> first));
-                });
+                                        (first, _) -> first)));
     }
 
     private static Snapshot.Transaction transaction(TransactionSummary summary, CallRights rights) {
@@ -97,27 +87,8 @@ final class CoordinatorAnswers {
                         : Optional.empty());
     }
 
-    private <R> CompletableFuture<Answer<R>> ask(Consumer<StreamObserver<R>> call) {
-        var message = new CompletableFuture<R>();
-        call.accept(new StreamObserver<>() {
-            @Override
-            public void onNext(R answer) {
-                message.complete(answer);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                message.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {
-                // The answer has come.
-            }
-        });
-        return message.orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                .<Answer<R>>thenApply(Answer.Told::new)
-                .exceptionally(failure -> new Answer.Refused<>(problem(failure)));
+    private static <R> CompletableFuture<R> soon(CompletableFuture<R> answer) {
+        return answer.copy().orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     /// Whether the one who asks is to be told that, and nothing else: there is nothing that would have a cause.
@@ -133,8 +104,11 @@ final class CoordinatorAnswers {
         };
     }
 
-    private static Problem problem(Throwable failure) {
+    static Problem problem(Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof ProblemException refused) {
+            return refused.problem();
+        }
         return cause instanceof TimeoutException
                 ? Problems.problem(
                         Status.Code.DEADLINE_EXCEEDED,

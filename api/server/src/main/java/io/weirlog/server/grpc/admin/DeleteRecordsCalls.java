@@ -2,8 +2,6 @@ package io.weirlog.server.grpc.admin;
 
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
@@ -16,6 +14,8 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.LeaderQuery;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
@@ -56,25 +56,24 @@ public final class DeleteRecordsCalls {
 
     /// What other brokers call.
     public ServerServiceDefinition relayedDefinition() {
-        return ServerServiceDefinition.builder(AdminServiceGrpc.SERVICE_NAME)
-                .addMethod(AdminServiceGrpc.getDeleteRecordsMethod(), ServerCalls.asyncUnaryCall(this::deleteRecords))
+        return new ServiceBuilder(AdminServiceGrpc.getServiceDescriptor())
+                .async(AdminServiceGrpc.getDeleteRecordsMethod(), this::deleteRecords)
                 .build();
     }
 
-    void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> response) {
+    CompletableFuture<DeleteRecordsResponse> deleteRecords(DeleteRecordsRequest request) {
         if (request.getPartitionsCount() == 0 || request.getPartitionsCount() > PARTITIONS_PER_REQUEST_MAX) {
-            response.onError(Problems.toStatus(ServerProblems.invalidRequest("a request names 1 to "
-                    + PARTITIONS_PER_REQUEST_MAX + " partitions, not " + request.getPartitionsCount())));
-            return;
+            throw ProblemException.invalid("a request names 1 to " + PARTITIONS_PER_REQUEST_MAX + " partitions, not "
+                    + request.getPartitionsCount());
         }
         var names = request.getPartitionsList().stream()
                 .map(each ->
                         new TopicLookup.Named(each.getTopic(), each.getTopicId(), OptionalInt.of(each.getPartition())))
                 .toList();
-        TopicLookup.then(topics.onceKnown(names), response, () -> delete(request, response));
+        return topics.onceKnown(names, () -> delete(request));
     }
 
-    private void delete(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> response) {
+    private CompletableFuture<DeleteRecordsResponse> delete(DeleteRecordsRequest request) {
         var wanted = request.getPartitionsList();
         // Asked twice, "all there is" may be more than what was meant.
         var repeatable = wanted.stream().allMatch(DeleteRecordsPartition::hasOffset);
@@ -82,14 +81,11 @@ public final class DeleteRecordsCalls {
                 ? delete(wanted)
                 : new LeaderQuery<>(new Asked(relay.get()), relay.get(), executor)
                         .ask(wanted, repeatable ? LEADER_MILLIS_MAX : 0);
-        var _ = results.thenAcceptAsync(
-                deleted -> {
-                    response.onNext(DeleteRecordsResponse.newBuilder()
-                            .addAllResults(deleted)
-                            .setMetadataIndex(topics.image().index())
-                            .build());
-                    response.onCompleted();
-                },
+        return results.thenApplyAsync(
+                deleted -> DeleteRecordsResponse.newBuilder()
+                        .addAllResults(deleted)
+                        .setMetadataIndex(topics.image().index())
+                        .build(),
                 executor);
     }
 

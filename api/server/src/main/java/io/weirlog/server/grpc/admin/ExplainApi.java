@@ -1,15 +1,13 @@
 package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
-import io.weirlog.common.BrokerId;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.explain.Explanation;
 import io.weirlog.server.explain.Explanations;
 import io.weirlog.server.explain.Finding;
@@ -23,6 +21,8 @@ import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.grpc.group.GroupsApi;
 import io.weirlog.server.grpc.transaction.TransactionApi;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.FixedRights;
 import io.weirlog.server.transaction.TransactionsTopic;
 import io.weirlog.v1.AclOperation;
@@ -47,7 +47,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// `weirlog.v1.ExplainService`: asks those who know, and has the causes found in what they say.
-public final class ExplainApi extends ExplainServiceGrpc.ExplainServiceImplBase {
+public final class ExplainApi {
     /// Partitions in trouble that their brokers are asked about.
     private static final int PARTITIONS_ASKED_MAX = 200;
 
@@ -63,28 +63,26 @@ public final class ExplainApi extends ExplainServiceGrpc.ExplainServiceImplBase 
         this.coordinators = new CoordinatorAnswers(groups, transactions);
     }
 
-    @Override
-    public void explain(ExplainRequest request, StreamObserver<ExplainResponse> response) {
-        switch (request.getSubjectCase()) {
-            case CLUSTER -> cluster(response);
-            case TOPIC -> topic(request.getTopic(), response);
-            case PARTITION -> partition(request.getPartition(), response, Explanations::partition);
-            case APPEND -> partition(request.getAppend(), response, Explanations::append);
-            case GROUP_ID -> group(request.getGroupId(), response);
-            case BROKER_ID -> broker(request.getBrokerId(), response);
-            case TRANSACTIONAL_ID -> transaction(request.getTransactionalId(), response);
-            case USER -> user(request.getUser(), response);
-            case SUBJECT_NOT_SET ->
-                MetadataRequests.fail(response, ServerProblems.invalidRequest("say what is to be explained"));
-        }
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(ExplainServiceGrpc.getServiceDescriptor())
+                .async(ExplainServiceGrpc.getExplainMethod(), this::explain)
+                .build();
     }
 
-    private void tell(CompletableFuture<Explanation> explanation, StreamObserver<ExplainResponse> response) {
+    private CompletableFuture<ExplainResponse> explain(ExplainRequest request) {
         var index = topics.image().index();
-        MetadataRequests.answerWhen(
-                explanation,
-                response,
-                found -> MetadataRequests.answer(response, ExplainTranslation.message(found, index)));
+        var explanation = switch (request.getSubjectCase()) {
+            case CLUSTER -> cluster();
+            case TOPIC -> topic(request.getTopic());
+            case PARTITION -> partition(request.getPartition(), Explanations::partition);
+            case APPEND -> partition(request.getAppend(), Explanations::append);
+            case GROUP_ID -> group(request.getGroupId());
+            case BROKER_ID -> broker(request.getBrokerId());
+            case TRANSACTIONAL_ID -> transaction(request.getTransactionalId());
+            case USER -> CompletableFuture.completedFuture(user(request.getUser()));
+            case SUBJECT_NOT_SET -> throw ProblemException.invalid("say what is to be explained");
+        };
+        return explanation.thenApply(found -> ExplainTranslation.message(found, index));
     }
 
     /// With the names of the producers whose transactions are open there.
@@ -104,72 +102,47 @@ public final class ExplainApi extends ExplainServiceGrpc.ExplainServiceImplBase 
         });
     }
 
-    private void cluster(StreamObserver<ExplainResponse> response) {
+    private CompletableFuture<Explanation> cluster() {
         var troubled = PartitionCauses.inTrouble(topics.image());
         var asked = first(troubled);
-        tell(
-                named(snapshots.takeWithVersions(asked))
-                        .thenApply(snapshot ->
-                                Explanations.cluster(snapshot, asked, troubled.size() - asked.size(), Instant.now())),
-                response);
+        return named(snapshots.takeWithVersions(asked))
+                .thenApply(snapshot ->
+                        Explanations.cluster(snapshot, asked, troubled.size() - asked.size(), Instant.now()));
     }
 
     private static List<TopicPartition> first(List<TopicPartition> partitions) {
         return partitions.subList(0, Math.min(PARTITIONS_ASKED_MAX, partitions.size()));
     }
 
-    private void topic(String name, StreamObserver<ExplainResponse> response) {
-        switch (topics.find(name, ByteString.EMPTY, OptionalInt.empty())) {
-            case TopicLookup.Found.Nothing(var problem) -> MetadataRequests.fail(response, problem);
-            case TopicLookup.Found.Topic(var topic) -> {
-                var troubled = PartitionCauses.inTrouble(topic);
-                // Those that the metadata show to be well may hold readers back, or have a failed disk.
-                var asked = first(Stream.concat(troubled.stream(), partitions(topic))
-                        .distinct()
-                        .toList());
-                tell(
-                        snapshot(asked)
-                                .thenApply(snapshot -> Explanations.topic(
-                                        snapshot,
-                                        topic,
-                                        asked,
-                                        Math.max(0, troubled.size() - asked.size()),
-                                        Instant.now())),
-                        response);
-            }
-        }
+    private CompletableFuture<Explanation> topic(String name) {
+        var topic = topics.require(name, ByteString.EMPTY, OptionalInt.empty());
+        var troubled = PartitionCauses.inTrouble(topic);
+        // Those that the metadata show to be well may hold readers back, or have a failed disk.
+        var asked = first(
+                Stream.concat(troubled.stream(), partitions(topic)).distinct().toList());
+        return snapshot(asked)
+                .thenApply(snapshot -> Explanations.topic(
+                        snapshot, topic, asked, Math.max(0, troubled.size() - asked.size()), Instant.now()));
     }
 
     private static Stream<TopicPartition> partitions(TopicImage topic) {
         return topic.partitions().stream().map(partition -> new TopicPartition(topic.id(), partition.partition()));
     }
 
-    private void partition(
-            PartitionSubject subject,
-            StreamObserver<ExplainResponse> response,
-            BiFunction<Snapshot, TopicPartition, Explanation> explanation) {
-        switch (topics.find(subject.getTopic(), ByteString.EMPTY, OptionalInt.of(subject.getPartition()))) {
-            case TopicLookup.Found.Nothing(var problem) -> MetadataRequests.fail(response, problem);
-            case TopicLookup.Found.Topic(var topic) -> {
-                var id = new TopicPartition(topic.id(), subject.getPartition());
-                // Who clients are is told to those who may ask for the list of them.
-                var seesClients = CallRights.current().sees(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
-                tell(
-                        snapshot(List.of(id))
-                                .thenApply(snapshot -> explanation.apply(snapshot, id))
-                                .thenApply(found -> seesClients ? found : found.withoutClients()),
-                        response);
-            }
-        }
+    private CompletableFuture<Explanation> partition(
+            PartitionSubject subject, BiFunction<Snapshot, TopicPartition, Explanation> explanation) {
+        var topic = topics.require(subject.getTopic(), ByteString.EMPTY, OptionalInt.of(subject.getPartition()));
+        var id = new TopicPartition(topic.id(), subject.getPartition());
+        // Who clients are is told to those who may ask for the list of them.
+        var seesClients = CallRights.current().sees(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
+        return snapshot(List.of(id))
+                .thenApply(snapshot -> explanation.apply(snapshot, id))
+                .thenApply(found -> seesClients ? found : found.withoutClients());
     }
 
-    private void broker(int number, StreamObserver<ExplainResponse> response) {
+    private CompletableFuture<Explanation> broker(int number) {
         var image = topics.image();
-        if (number < 0 || image.broker(new BrokerId(number)).isEmpty()) {
-            MetadataRequests.fail(response, ServerProblems.unknownBroker(number));
-            return;
-        }
-        var broker = new BrokerId(number);
+        var broker = Brokers.require(image, number).id();
         var check = image.canStop(broker);
         var concerned = Stream.concat(
                         Stream.concat(check.unavailable().stream(), check.underMinInSync().stream()),
@@ -177,52 +150,44 @@ public final class ExplainApi extends ExplainServiceGrpc.ExplainServiceImplBase 
                 .distinct()
                 .toList();
         var looked = first(concerned);
-        tell(
-                snapshot(looked)
-                        .thenApply(snapshot -> Explanations.broker(
-                                snapshot, broker, looked, concerned.size() - looked.size(), Instant.now())),
-                response);
+        return snapshot(looked)
+                .thenApply(snapshot ->
+                        Explanations.broker(snapshot, broker, looked, concerned.size() - looked.size(), Instant.now()));
     }
 
-    private void group(String id, StreamObserver<ExplainResponse> response) {
+    private CompletableFuture<Explanation> group(String id) {
         var home = OffsetsTopic.in(topics.image()).map(topic -> OffsetsTopic.partitionOf(new GroupId(id), topic));
-        coordinated(
+        return coordinated(
                 coordinators.group(id),
                 group -> blocking(unanswered(group))
                         .thenApply(blocking -> Explanations.group(group, blocking, Instant.now())),
-                problem -> silent(new GroupFinding.NoCoordinator(id, problem.getMessage()), home),
-                response);
+                problem -> silent(new GroupFinding.NoCoordinator(id, problem.getMessage()), home));
     }
 
-    private void transaction(String id, StreamObserver<ExplainResponse> response) {
+    private CompletableFuture<Explanation> transaction(String id) {
         var home = TransactionsTopic.in(topics.image()).map(topic -> TransactionsTopic.partitionOf(id, topic));
-        coordinated(
+        return coordinated(
                 coordinators.transaction(id),
                 transaction -> blocking(partitions(transaction))
                         .thenApply(blocking -> Explanations.transaction(transaction, blocking)),
-                problem -> silent(new TransactionFinding.NoCoordinator(id, problem.getMessage()), home),
-                response);
+                problem -> silent(new TransactionFinding.NoCoordinator(id, problem.getMessage()), home));
     }
 
     /// @param told goes on with what the coordinator said
     /// @param silent goes on if there is no coordinator that could answer
-    private <R> void coordinated(
-            CompletableFuture<CoordinatorAnswers.Answer<R>> asked,
+    private static <R> CompletableFuture<Explanation> coordinated(
+            CompletableFuture<R> asked,
             Function<R, CompletableFuture<Explanation>> told,
-            Function<Problem, CompletableFuture<Explanation>> silent,
-            StreamObserver<ExplainResponse> response) {
-        MetadataRequests.answerWhen(asked, response, answer -> {
-            switch (answer) {
-                case CoordinatorAnswers.Answer.Told<R>(var message) -> tell(told.apply(message), response);
-                case CoordinatorAnswers.Answer.Refused<R>(var problem) -> {
-                    if (CoordinatorAnswers.isFinal(problem)) {
-                        MetadataRequests.fail(response, problem);
-                    } else {
-                        tell(silent.apply(problem), response);
+            Function<Problem, CompletableFuture<Explanation>> silent) {
+        return asked.handle((_, failure) -> Optional.ofNullable(failure).map(CoordinatorAnswers::problem))
+                .thenCompose(problem -> {
+                    if (problem.isEmpty()) {
+                        return asked.thenCompose(told);
                     }
-                }
-            }
-        });
+                    return CoordinatorAnswers.isFinal(problem.get())
+                            ? ProblemException.failed(problem.get())
+                            : silent.apply(problem.get());
+                });
     }
 
     /// @param home whose leader should have answered; empty: there is no such topic yet
@@ -265,26 +230,20 @@ public final class ExplainApi extends ExplainServiceGrpc.ExplainServiceImplBase 
         return topics.image().topic(topic).map(found -> new TopicPartition(found.id(), partition));
     }
 
-    private void user(UserSubject user, StreamObserver<ExplainResponse> response) {
+    private Explanation user(UserSubject user) {
         var image = topics.image();
         if (user.getOperation() == AclOperation.ACL_OPERATION_UNSPECIFIED
                 && !user.getResource().isEmpty()) {
-            MetadataRequests.fail(
-                    response,
-                    ServerProblems.invalidRequest("`resource` without `operation`: say what the user wants to do"));
-            return;
+            throw ProblemException.invalid("`resource` without `operation`: say what the user wants to do");
         }
-        Explanation found;
         try {
-            found = user.getOperation() == AclOperation.ACL_OPERATION_UNSPECIFIED
+            return user.getOperation() == AclOperation.ACL_OPERATION_UNSPECIFIED
                     ? Explanations.user(
                             image.access(), user.getPrincipal(), fixed.isSuper(user.getPrincipal()), Instant.now())
                     : access(user, image);
         } catch (IllegalArgumentException e) {
-            MetadataRequests.fail(response, ServerProblems.invalidRequest(String.valueOf(e.getMessage())));
-            return;
+            throw ProblemException.invalid(String.valueOf(e.getMessage()));
         }
-        MetadataRequests.answer(response, ExplainTranslation.message(found, image.index()));
     }
 
     /// @throws IllegalArgumentException if nobody could ask that of a broker

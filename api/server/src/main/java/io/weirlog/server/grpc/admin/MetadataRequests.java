@@ -1,27 +1,24 @@
 package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.v1.Problem;
-import io.weirlog.wire.Problems;
-import java.util.Optional;
+import io.weirlog.server.request.ProblemException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Hands what clients want changed to the metadata, and sees to it that each of them is answered.
 final class MetadataRequests {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataRequests.class);
-    private static final int ID_BYTES = 16;
 
     private final MetadataClient metadata;
     private final Executor executor;
@@ -32,74 +29,62 @@ final class MetadataRequests {
         this.executor = executor;
     }
 
+    /// Fails with a [ProblemException].
+    ///
     /// @param reply that the machine gives if it accepts the command
     /// @param topic that the request concerns; empty text: it concerns none
-    /// @param accepted answers the request
-    <R extends MetadataReply> void propose(
-            MetadataCommand command, Class<R> reply, String topic, StreamObserver<?> response, Consumer<R> accepted) {
-        var _ = metadata.propose(command)
-                .whenCompleteAsync(
-                        (answer, failure) -> {
+    /// @param answer makes the response from the reply
+    <R extends MetadataReply, T> CompletableFuture<T> propose(
+            MetadataCommand command, Class<R> reply, String topic, Function<R, T> answer) {
+        return metadata.propose(command)
+                .handleAsync(
+                        (given, failure) -> {
                             if (failure != null) {
-                                fail(response, Rejections.failed(failure));
-                            } else if (answer instanceof MetadataReply.Rejected rejected) {
-                                fail(response, Rejections.problem(rejected, topic));
-                            } else if (reply.isInstance(answer)) {
-                                run(response, () -> accepted.accept(reply.cast(answer)));
-                            } else {
-                                // At the first feature level the machine does not tell requests apart.
-                                fail(
-                                        response,
-                                        ServerProblems.invalidRequest(
-                                                "another request was made under this `request_id`: draw a new one for"
-                                                        + " each request"));
+                                throw new ProblemException(Rejections.failed(failure));
                             }
+                            if (!reply.isInstance(accepted(given, topic))) {
+                                // At the first feature level the machine does not tell requests apart.
+                                throw ProblemException.invalid(
+                                        "another request was made under this `request_id`: draw a new one for each request");
+                            }
+                            return answered(answer, reply.cast(given));
                         },
                         executor);
     }
 
-    private static void run(StreamObserver<?> response, Runnable answer) {
+    /// As above, for a command that concerns no topic and whose reply is the metadata index.
+    <T> CompletableFuture<T> propose(MetadataCommand command, LongFunction<T> answer) {
+        return propose(command, MetadataReply.Done.class, "", done -> answer.apply(done.index()));
+    }
+
+    /// @throws ProblemException if the reply is a rejection
+    static MetadataReply accepted(MetadataReply reply, String topic) {
+        if (reply instanceof MetadataReply.Rejected rejected) {
+            throw new ProblemException(Rejections.problem(rejected, topic));
+        }
+        return reply;
+    }
+
+    private static <R, T> T answered(Function<R, T> answer, R reply) {
         try {
-            answer.run();
+            return answer.apply(reply);
+        } catch (ProblemException e) {
+            throw e;
         } catch (RuntimeException e) {
             LOG.error("a metadata request was done, but could not be answered", e);
-            fail(
-                    response,
+            throw new ProblemException(
                     ServerProblems.internal("the request was done, but its answer failed: see the broker's log"));
         }
     }
 
-    /// Answers a request once others have been asked. Whatever fails, there is an answer.
-    static <T> void answerWhen(CompletableFuture<T> asked, StreamObserver<?> response, Consumer<T> answer) {
-        var _ = asked.thenAccept(answer).exceptionally(failure -> {
-            LOG.error("a request could not be answered", failure);
-            try {
-                fail(response, ServerProblems.internal("the request failed: see the broker's log"));
-            } catch (RuntimeException e) {
-                LOG.debug("it had been answered, or its client has gone", e);
-            }
-            return null;
-        });
-    }
-
-    /// The request's own id, or a new one; empty if the request has been refused for it.
-    static Optional<RequestId> id(ByteString bytes, StreamObserver<?> response) {
-        if (bytes.isEmpty()) {
-            return Optional.of(new RequestId(UUID.randomUUID()));
+    /// Returns the request's own id, or a new one if it has none.
+    static RequestId id(ByteString bytes) {
+        if (!bytes.isEmpty() && bytes.size() != TopicId.BYTES) {
+            throw ProblemException.invalid("`request_id` must have 16 bytes");
         }
-        if (bytes.size() != ID_BYTES) {
-            fail(response, ServerProblems.invalidRequest("`request_id` must have 16 bytes"));
-            return Optional.empty();
-        }
-        return Optional.of(new RequestId(TopicId.fromBytes(bytes.toByteArray()).value()));
-    }
-
-    static <T> void answer(StreamObserver<T> response, T message) {
-        response.onNext(message);
-        response.onCompleted();
-    }
-
-    static void fail(StreamObserver<?> response, Problem problem) {
-        response.onError(Problems.toStatus(problem));
+        return new RequestId(
+                bytes.isEmpty()
+                        ? UUID.randomUUID()
+                        : TopicId.fromBytes(bytes.toByteArray()).value());
     }
 }

@@ -1,9 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
-import io.weirlog.server.ServerProblems;
-import io.weirlog.v1.Problem;
+import io.weirlog.server.request.ProblemException;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -14,11 +12,11 @@ record Page<T>(List<T> items, String nextToken) {
     private static final int SIZE_DEFAULT = 500;
     private static final int SIZE_MAX = 5_000;
 
-    /// Why there is no page of that size.
-    static Optional<Problem> sizeProblem(int size) {
-        return size < 0 || size > SIZE_MAX
-                ? Optional.of(ServerProblems.invalidRequest("`page_size` must be between 0 and " + SIZE_MAX))
-                : Optional.empty();
+    /// @throws ProblemException if there is no page of that size
+    static void checkSize(int size) {
+        if (size < 0 || size > SIZE_MAX) {
+            throw ProblemException.invalid("`page_size` must be between 0 and " + SIZE_MAX);
+        }
     }
 
     /// @param rest the items behind the page before, in order

@@ -2,8 +2,10 @@ package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MembershipResult;
@@ -19,6 +21,8 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.explain.Voters;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AddControllerRequest;
 import io.weirlog.v1.AddControllerResponse;
 import io.weirlog.v1.Controller;
@@ -26,7 +30,6 @@ import io.weirlog.v1.ControllerProgress;
 import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.DescribeQuorumResponse;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ExportMetadataRequest;
 import io.weirlog.v1.ExportMetadataResponse;
 import io.weirlog.v1.HashMetadataRequest;
 import io.weirlog.v1.HashMetadataResponse;
@@ -41,11 +44,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// `weirlog.v1.QuorumService`.
-public final class QuorumApi extends QuorumServiceGrpc.QuorumServiceImplBase {
+public final class QuorumApi {
     private static final int PIECE_BYTES = 256 * 1024;
     private static final long RELAY_SECONDS_MAX = 60;
     private static final long VOTERS_SECONDS_MAX = 2;
@@ -82,45 +84,40 @@ public final class QuorumApi extends QuorumServiceGrpc.QuorumServiceImplBase {
                 : active.get().map(stub -> stub.withDeadlineAfter(RELAY_SECONDS_MAX, TimeUnit.SECONDS));
     }
 
-    @Override
-    public void describeQuorum(DescribeQuorumRequest request, StreamObserver<DescribeQuorumResponse> response) {
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(QuorumServiceGrpc.getServiceDescriptor())
+                .async(QuorumServiceGrpc.getDescribeQuorumMethod(), this::describeQuorum)
+                .async(QuorumServiceGrpc.getAddControllerMethod(), this::addController)
+                .async(QuorumServiceGrpc.getRemoveControllerMethod(), this::removeController)
+                .async(QuorumServiceGrpc.getHashMetadataMethod(), this::hashMetadata)
+                .add(
+                        QuorumServiceGrpc.getExportMetadataMethod(),
+                        ServerCalls.asyncServerStreamingCall((_, response) -> exportMetadata(response)))
+                .build();
+    }
+
+    private CompletableFuture<DescribeQuorumResponse> describeQuorum(DescribeQuorumRequest request) {
         var other = elsewhere();
-        if (other.isPresent()) {
-            other.get().describeQuorum(request, response);
-        } else if (quorum.isPresent()) {
-            response.onNext(encoded(quorum.get().describe()));
-            response.onCompleted();
-        } else {
-            response.onError(Problems.toStatus(noneActive("no active controller is known")));
-        }
+        return other.isPresent()
+                ? ServiceBuilder.responseOf(response -> other.get().describeQuorum(request, response))
+                : CompletableFuture.completedFuture(encoded(own().describe()));
+    }
+
+    private MetadataQuorum own() {
+        return quorum.orElseThrow(() -> new ProblemException(noneActive("no active controller is known")));
     }
 
     /// The controllers as the active one sees them; empty if it is not known or does not answer soon. Always
     /// completes normally.
     public CompletableFuture<Optional<Voters>> voters() {
-        var answer = new CompletableFuture<Optional<Voters>>();
-        var observer = new StreamObserver<DescribeQuorumResponse>() {
-            @Override
-            public void onNext(DescribeQuorumResponse quorum) {
-                answer.complete(Voters.of(quorum));
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                answer.complete(Optional.empty());
-            }
-
-            @Override
-            public void onCompleted() {
-                answer.complete(Optional.empty());
-            }
-        };
         try {
-            describeQuorum(DescribeQuorumRequest.getDefaultInstance(), observer);
+            return describeQuorum(DescribeQuorumRequest.getDefaultInstance())
+                    .thenApply(Voters::of)
+                    .exceptionally(_ -> Optional.empty())
+                    .completeOnTimeout(Optional.empty(), VOTERS_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (RuntimeException e) {
-            observer.onError(e); // The node stops.
+            return CompletableFuture.completedFuture(Optional.empty()); // No controller is known, or the node stops.
         }
-        return answer.completeOnTimeout(Optional.empty(), VOTERS_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     private DescribeQuorumResponse encoded(QuorumDescription description) {
@@ -157,25 +154,19 @@ public final class QuorumApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         return controller.build();
     }
 
-    @Override
-    public void addController(AddControllerRequest request, StreamObserver<AddControllerResponse> response) {
+    private CompletableFuture<AddControllerResponse> addController(AddControllerRequest request) {
         var endpoint = endpoint(request.getAddress());
         if (request.getNodeId() < 0 || endpoint.isEmpty()) {
-            response.onError(Problems.toStatus(ServerProblems.invalidRequest(
-                    "a controller is added by its node_id and an address such as node-4:7173")));
-            return;
+            throw ProblemException.invalid("a controller is added by its node_id and an address such as node-4:7173");
         }
         var other = elsewhere();
         if (other.isPresent()) {
-            other.get().addController(request, response);
-            return;
+            return ServiceBuilder.responseOf(response -> other.get().addController(request, response));
         }
-        change(
-                own -> own.addVoter(new BrokerId(request.getNodeId()), endpoint.get()),
-                voters -> AddControllerResponse.newBuilder()
-                        .addAllVoterNodeIds(voters)
-                        .build(),
-                response);
+        return own().addVoter(new BrokerId(request.getNodeId()), endpoint.get())
+                .thenApply(result -> AddControllerResponse.newBuilder()
+                        .addAllVoterNodeIds(voterIds(result))
+                        .build());
     }
 
     /// `host:port`, with brackets round an IPv6 address.
@@ -191,24 +182,18 @@ public final class QuorumApi extends QuorumServiceGrpc.QuorumServiceImplBase {
                 : Optional.of(new Endpoint(host, port));
     }
 
-    @Override
-    public void removeController(RemoveControllerRequest request, StreamObserver<RemoveControllerResponse> response) {
+    private CompletableFuture<RemoveControllerResponse> removeController(RemoveControllerRequest request) {
         if (request.getNodeId() < 0) {
-            response.onError(
-                    Problems.toStatus(ServerProblems.invalidRequest("a controller is removed by its node_id")));
-            return;
+            throw ProblemException.invalid("a controller is removed by its node_id");
         }
         var other = elsewhere();
         if (other.isPresent()) {
-            other.get().removeController(request, response);
-            return;
+            return ServiceBuilder.responseOf(response -> other.get().removeController(request, response));
         }
-        change(
-                own -> remove(own, new BrokerId(request.getNodeId())),
-                voters -> RemoveControllerResponse.newBuilder()
-                        .addAllVoterNodeIds(voters)
-                        .build(),
-                response);
+        return remove(own(), new BrokerId(request.getNodeId()))
+                .thenApply(result -> RemoveControllerResponse.newBuilder()
+                        .addAllVoterNodeIds(voterIds(result))
+                        .build());
     }
 
     /// Whoever does not vote any more need not be found any more. What is left of a removal that was not finished is
@@ -235,29 +220,17 @@ public final class QuorumApi extends QuorumServiceGrpc.QuorumServiceImplBase {
                 own.describe().voters().stream().map(Member::id).toList());
     }
 
-    private <R> void change(
-            Function<MetadataQuorum, CompletableFuture<MembershipResult>> change,
-            Function<List<Integer>, R> answer,
-            StreamObserver<R> response) {
-        if (quorum.isEmpty()) {
-            response.onError(Problems.toStatus(noneActive("no active controller is known")));
-            return;
-        }
-        MetadataRequests.answerWhen(change.apply(quorum.get()), response, result -> {
-            switch (result) {
-                case MembershipResult.Done(var voters) -> {
-                    response.onNext(
-                            answer.apply(voters.stream().map(BrokerId::value).toList()));
-                    response.onCompleted();
-                }
-                case MembershipResult.Refused(var reason, var message) ->
-                    response.onError(Problems.toStatus(refused(reason, message)));
-                case MembershipResult.NotActive(var next) ->
-                    response.onError(Problems.toStatus(noneActive("another controller has become the active one"
-                            + next.map(id -> ": node " + id).orElse(""))));
-                case MembershipResult.Unknown(var message) -> response.onError(Problems.toStatus(noneActive(message)));
-            }
-        });
+    /// Returns the ids of the voters after a change that was done.
+    private static List<Integer> voterIds(MembershipResult result) {
+        return switch (result) {
+            case MembershipResult.Done(var voters) -> Brokers.numbers(voters);
+            case MembershipResult.Refused(var reason, var message) ->
+                throw new ProblemException(refused(reason, message));
+            case MembershipResult.NotActive(var next) ->
+                throw new ProblemException(noneActive("another controller has become the active one"
+                        + next.map(id -> ": node " + id).orElse("")));
+            case MembershipResult.Unknown(var message) -> throw new ProblemException(noneActive(message));
+        };
     }
 
     private static Problem refused(MembershipResult.Reason reason, String message) {
@@ -275,28 +248,23 @@ public final class QuorumApi extends QuorumServiceGrpc.QuorumServiceImplBase {
     }
 
     /// A node that is no controller has no answers for retries, and so another hash.
-    @Override
-    public void hashMetadata(HashMetadataRequest request, StreamObserver<HashMetadataResponse> response) {
+    private CompletableFuture<HashMetadataResponse> hashMetadata(HashMetadataRequest request) {
         boolean keeps = quorum.filter(own -> !(own.role() instanceof QuorumRole.NotVoter))
                 .isPresent();
         if (!keeps) {
-            elsewhere()
-                    .ifPresentOrElse(
-                            other -> other.hashMetadata(request, response),
-                            () -> response.onError(Problems.toStatus(noneActive("no active controller is known"))));
-            return;
+            var other =
+                    elsewhere().orElseThrow(() -> new ProblemException(noneActive("no active controller is known")));
+            return ServiceBuilder.responseOf(response -> other.hashMetadata(request, response));
         }
         var state = image.get().state();
-        response.onNext(HashMetadataResponse.newBuilder()
+        return CompletableFuture.completedFuture(HashMetadataResponse.newBuilder()
                 .setNodeId(self.value())
                 .setMetadataIndex(state.index())
                 .setHash(SnapshotCodec.hash(state))
                 .build());
-        response.onCompleted();
     }
 
-    @Override
-    public void exportMetadata(ExportMetadataRequest request, StreamObserver<ExportMetadataResponse> response) {
+    private void exportMetadata(StreamObserver<ExportMetadataResponse> response) {
         var state = image.get().state();
         var pieces = new SnapshotPieces(
                 state.index(), SnapshotCodec.encode(state), (ServerCallStreamObserver<ExportMetadataResponse>)

@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc.admin;
 
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
@@ -12,6 +11,7 @@ import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.DescribeReplicasRequest;
 import io.weirlog.v1.DescribeReplicasResponse;
 import io.weirlog.v1.ListReassignmentsResponse;
@@ -21,9 +21,7 @@ import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.PlanReassignmentRequest;
 import io.weirlog.v1.PlanReassignmentResponse;
 import io.weirlog.v1.PlannedMove;
-import io.weirlog.v1.Problem;
 import io.weirlog.v1.Replicas;
-import io.weirlog.wire.Problems;
 import java.util.List;
 
 /// Moves of partitions: where they could go, which are under way, and how much of them there is on this broker.
@@ -47,54 +45,45 @@ final class Reassignments {
                     answer.addReassignments(PartitionReassignment.newBuilder()
                             .setTopic(topic.name())
                             .setPartition(partition.partition())
-                            .addAllReplicas(TopicChanges.numbers(partition.replicas()))
-                            .addAllAddingReplicas(TopicChanges.numbers(partition.addingReplicas()))
-                            .addAllRemovingReplicas(TopicChanges.numbers(partition.removingReplicas())));
+                            .addAllReplicas(Brokers.numbers(partition.replicas()))
+                            .addAllAddingReplicas(Brokers.numbers(partition.addingReplicas()))
+                            .addAllRemovingReplicas(Brokers.numbers(partition.removingReplicas())));
                 }
             }
         }
         return answer.build();
     }
 
-    void plan(PlanReassignmentRequest request, StreamObserver<PlanReassignmentResponse> response) {
+    PlanReassignmentResponse plan(PlanReassignmentRequest request) {
         var image = topics.image();
-        switch (request.getSubjectCase()) {
+        return switch (request.getSubjectCase()) {
             case TOPIC -> {
                 var spread = request.getTopic();
-                var topic = image.topic(spread.getName());
-                if (topic.isEmpty()) {
-                    fail(response, ServerProblems.unknownTopic(spread.getName()));
-                } else if (spread.getBrokerIdsList().stream().anyMatch(id -> id < 0)) {
-                    fail(response, ServerProblems.invalidRequest("`broker_ids` are not negative"));
-                } else {
-                    var brokers = spread.getBrokerIdsList().stream()
-                            .distinct()
-                            .map(BrokerId::new)
-                            .toList();
-                    answer(image.planSpread(topic.get(), brokers), spread.getName(), image.index(), response);
+                var topic = image.topic(spread.getName())
+                        .orElseThrow(() -> new ProblemException(ServerProblems.unknownTopic(spread.getName())));
+                if (spread.getBrokerIdsList().stream().anyMatch(id -> id < 0)) {
+                    throw ProblemException.invalid("`broker_ids` are not negative");
                 }
+                var brokers = spread.getBrokerIdsList().stream()
+                        .distinct()
+                        .map(BrokerId::new)
+                        .toList();
+                yield answer(image.planSpread(topic, brokers), spread.getName(), image.index());
             }
             case EVACUATED_BROKER_ID -> {
-                int broker = request.getEvacuatedBrokerId();
-                if (broker < 0 || image.broker(new BrokerId(broker)).isEmpty()) {
-                    fail(response, ServerProblems.unknownBroker(broker));
-                } else {
-                    var plan = image.planEvacuation(
-                            new BrokerId(broker),
-                            topic -> InternalTopics.isInternal(topic.name(), image.featureLevel()));
-                    answer(plan, "", image.index(), response);
-                }
+                var plan = image.planEvacuation(
+                        Brokers.require(image, request.getEvacuatedBrokerId()).id(),
+                        topic -> InternalTopics.isInternal(topic.name(), image.featureLevel()));
+                yield answer(plan, "", image.index());
             }
-            case SUBJECT_NOT_SET ->
-                fail(response, ServerProblems.invalidRequest("name a `topic` or an `evacuated_broker_id`"));
-        }
+            case SUBJECT_NOT_SET -> throw ProblemException.invalid("name a `topic` or an `evacuated_broker_id`");
+        };
     }
 
-    private static void answer(
-            ReassignmentPlan plan, String topic, long index, StreamObserver<PlanReassignmentResponse> response) {
-        switch (plan) {
+    private static PlanReassignmentResponse answer(ReassignmentPlan plan, String topic, long index) {
+        return switch (plan) {
             case ReassignmentPlan.Refused(var reason, var message) ->
-                fail(response, Rejections.problem(new MetadataReply.Rejected(reason, message), topic));
+                throw new ProblemException(Rejections.problem(new MetadataReply.Rejected(reason, message), topic));
             case ReassignmentPlan.Planned(var moves) -> {
                 var answer = PlanReassignmentResponse.newBuilder().setMetadataIndex(index);
                 moves.forEach(move -> answer.addMoves(PlannedMove.newBuilder()
@@ -102,24 +91,18 @@ final class Reassignments {
                         .setPartition(move.partition().partition())
                         .setCurrent(replicas(move.current()))
                         .setTarget(replicas(move.target()))));
-                response.onNext(answer.build());
-                response.onCompleted();
+                yield answer.build();
             }
-        }
+        };
     }
 
     private static Replicas replicas(List<BrokerId> brokers) {
-        return Replicas.newBuilder()
-                .addAllBrokerIds(TopicChanges.numbers(brokers))
-                .build();
+        return Replicas.newBuilder().addAllBrokerIds(Brokers.numbers(brokers)).build();
     }
 
-    void describeReplicas(DescribeReplicasRequest request, StreamObserver<DescribeReplicasResponse> response) {
+    DescribeReplicasResponse describeReplicas(DescribeReplicasRequest request) {
         if (request.getPartitionsCount() > REPLICAS_PER_REQUEST_MAX) {
-            fail(
-                    response,
-                    ServerProblems.invalidRequest("at most " + REPLICAS_PER_REQUEST_MAX + " `partitions` at once"));
-            return;
+            throw ProblemException.invalid("at most " + REPLICAS_PER_REQUEST_MAX + " `partitions` at once");
         }
         var answer =
                 DescribeReplicasResponse.newBuilder().setBrokerId(topics.self().value());
@@ -131,8 +114,7 @@ final class Reassignments {
                     .flatMap(topic -> partitions.view(new TopicPartition(topic.id(), partition.getPartition())))
                     .ifPresent(view -> describe(answer, partition, view));
         }
-        response.onNext(answer.build());
-        response.onCompleted();
+        return answer.build();
     }
 
     private static void describe(DescribeReplicasResponse.Builder answer, PartitionRef partition, PartitionView view) {
@@ -152,9 +134,5 @@ final class Reassignments {
                 .setHighWatermark(highWatermark.value())
                 .setLogEndOffset(log.logEndOffset().value())
                 .setSizeBytes(log.sizeBytes());
-    }
-
-    private static void fail(StreamObserver<?> response, Problem problem) {
-        response.onError(Problems.toStatus(problem));
     }
 }

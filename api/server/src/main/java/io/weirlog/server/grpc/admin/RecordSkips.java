@@ -1,41 +1,31 @@
 package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.OffsetRange;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.replication.LostOffsets;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.SkipLostRecordsRequest;
 import io.weirlog.v1.SkipLostRecordsResponse;
 import io.weirlog.v1.SkippedRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 
 /// Skips records of which no replica has a good copy, by request.
 public record RecordSkips(TopicLookup topics, LostOffsets lost) {
-    void skip(SkipLostRecordsRequest request, StreamObserver<SkipLostRecordsResponse> response) {
+    CompletableFuture<SkipLostRecordsResponse> skip(SkipLostRecordsRequest request) {
         var first = request.getFirstOffset();
         var last = request.getLastOffset();
         if (first < 0 || last < first || last == Long.MAX_VALUE) {
-            MetadataRequests.fail(
-                    response, ServerProblems.invalidRequest("there are no offsets from " + first + " to " + last));
-            return;
+            throw ProblemException.invalid("there are no offsets from " + first + " to " + last);
         }
-        switch (topics.find(request.getTopic(), ByteString.EMPTY, OptionalInt.of(request.getPartition()))) {
-            case TopicLookup.Found.Nothing(var problem) -> MetadataRequests.fail(response, problem);
-            case TopicLookup.Found.Topic(var topic) -> {
-                var id = new TopicPartition(topic.id(), request.getPartition());
-                var _ = lost.skip(topics.image(), id, OffsetRange.of(first, last + 1))
-                        .thenAccept(skipped -> {
-                            response.onNext(answer(skipped));
-                            response.onCompleted();
-                        });
-            }
-        }
+        var topic = topics.require(request.getTopic(), ByteString.EMPTY, OptionalInt.of(request.getPartition()));
+        var id = new TopicPartition(topic.id(), request.getPartition());
+        return lost.skip(topics.image(), id, OffsetRange.of(first, last + 1)).thenApply(RecordSkips::answer);
     }
 
     private static SkipLostRecordsResponse answer(Map<BrokerId, List<OffsetRange>> skipped) {

@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc.admin;
 
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -20,6 +19,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.AlterReassignmentsResponse;
@@ -37,7 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 
 /// Changes of topics that exist: their configs, their partitions, who holds and who leads these.
 final class TopicChanges {
@@ -66,29 +66,23 @@ final class TopicChanges {
         this.quota = new CreationQuota(topics);
     }
 
-    void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> response) {
-        MetadataRequests.id(request.getRequestId(), response).ifPresent(requestId -> {
-            var configs = new RequestedConfigs(topics.image(), defaults);
-            var command = configs.command(requestId, request);
-            var problem = configs.problem(request, command);
-            if (problem.isPresent()) {
-                MetadataRequests.fail(response, problem.get());
-                return;
+    CompletableFuture<AlterTopicResponse> alterTopic(AlterTopicRequest request) {
+        var configs = new RequestedConfigs(topics.image(), defaults);
+        var command = configs.command(MetadataRequests.id(request.getRequestId()), request);
+        ProblemException.throwIfPresent(configs.problem(request, command));
+        if (request.getValidateOnly()) {
+            MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
+            return CompletableFuture.completedFuture(AlterTopicResponse.getDefaultInstance());
+        }
+        return requests.propose(command, MetadataReply.Done.class, request.getName(), _ -> {
+            if (namesImporting(request)) {
+                // Writers come as soon as this is answered: a leader that is behind would refuse them for good.
+                topics.image().topic(request.getName()).ifPresent(openings::await);
             }
-            change(command, request.getValidateOnly(), request.getName(), response, done -> {
-                var answer = AlterTopicResponse.newBuilder();
-                if (done) {
-                    if (namesImporting(request)) {
-                        // Writers come as soon as this is answered: a leader that is behind would refuse them for good.
-                        topics.image().topic(request.getName()).ifPresent(openings::await);
-                    }
-                    answer.setMetadataIndex(topics.image().index());
-                    topics.image()
-                            .topic(request.getName())
-                            .ifPresent(topic -> answer.setTopic(descriptions.describe(topic)));
-                }
-                return answer.build();
-            });
+            var answer = AlterTopicResponse.newBuilder()
+                    .setMetadataIndex(topics.image().index());
+            topics.image().topic(request.getName()).map(descriptions::describe).ifPresent(answer::setTopic);
+            return answer.build();
         });
     }
 
@@ -97,97 +91,75 @@ final class TopicChanges {
                 || request.getDeleteConfigsList().contains(TopicConfigs.IMPORTING);
     }
 
-    void createPartitions(CreatePartitionsRequest request, StreamObserver<CreatePartitionsResponse> response) {
-        if (refused(request.getReplicasList(), response)) {
-            return;
+    CompletableFuture<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
+        checkBrokerIds(request.getReplicasList());
+        var command = new MetadataCommand.CreatePartitions(
+                MetadataRequests.id(request.getRequestId()),
+                new TopicRef.ByName(request.getName()),
+                request.getPartitions(),
+                replicas(request.getReplicasList()));
+        if (request.getValidateOnly()) {
+            MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
+            return CompletableFuture.completedFuture(CreatePartitionsResponse.getDefaultInstance());
         }
-        MetadataRequests.id(request.getRequestId(), response).ifPresent(requestId -> {
-            var command = new MetadataCommand.CreatePartitions(
-                    requestId,
-                    new TopicRef.ByName(request.getName()),
-                    request.getPartitions(),
-                    replicas(request.getReplicasList()));
-            var before = topics.image()
-                    .topic(request.getName())
-                    .map(topic -> topic.partitions().size())
-                    .orElse(0);
-            if (!request.getValidateOnly() && quota.refuses(command, request.getPartitions() - before, response)) {
-                return;
-            }
-            change(command, request.getValidateOnly(), request.getName(), response, done -> {
-                var answer = CreatePartitionsResponse.newBuilder();
-                if (done) {
-                    topics.image().topic(request.getName()).ifPresent(openings::await);
-                    answer.setMetadataIndex(topics.image().index());
-                    topics.image()
-                            .topic(request.getName())
-                            .ifPresent(topic -> answer.setTopic(descriptions.describe(topic)));
-                }
-                return answer.build();
-            });
+        var before = topics.image()
+                .topic(request.getName())
+                .map(topic -> topic.partitions().size())
+                .orElse(0);
+        quota.charge(command, request.getPartitions() - before);
+        return requests.propose(command, MetadataReply.Done.class, request.getName(), _ -> {
+            topics.image().topic(request.getName()).ifPresent(openings::await);
+            var answer = CreatePartitionsResponse.newBuilder()
+                    .setMetadataIndex(topics.image().index());
+            topics.image().topic(request.getName()).map(descriptions::describe).ifPresent(answer::setTopic);
+            return answer.build();
         });
     }
 
-    void electLeaders(ElectLeadersRequest request, StreamObserver<ElectLeadersResponse> response) {
-        MetadataRequests.id(request.getRequestId(), response).ifPresent(requestId -> {
-            var kind = switch (request.getKind()) {
-                case ELECTION_KIND_UNSPECIFIED, ELECTION_KIND_PREFERRED -> Optional.of(ElectionKind.PREFERRED);
-                case ELECTION_KIND_UNCLEAN -> Optional.of(ElectionKind.UNCLEAN);
-                case UNRECOGNIZED -> Optional.<ElectionKind>empty();
-            };
-            if (kind.isEmpty()) {
-                MetadataRequests.fail(
-                        response, ServerProblems.invalidRequest("`kind` is one that this version does not know"));
-                return;
-            }
-            var partitions = request.getPartitionsList().stream()
-                    .map(partition -> partition(partition.getTopic(), partition.getPartition()))
-                    .toList();
-            if (kind.get() == ElectionKind.PREFERRED) {
-                elect(new MetadataCommand.ElectLeaders(requestId, kind.get(), partitions), response);
-                return;
-            }
-            electUnclean(requestId, partitions, response);
-        });
+    CompletableFuture<ElectLeadersResponse> electLeaders(ElectLeadersRequest request) {
+        var requestId = MetadataRequests.id(request.getRequestId());
+        var partitions = request.getPartitionsList().stream()
+                .map(partition -> partition(partition.getTopic(), partition.getPartition()))
+                .toList();
+        return switch (request.getKind()) {
+            case ELECTION_KIND_UNSPECIFIED, ELECTION_KIND_PREFERRED ->
+                elect(new MetadataCommand.ElectLeaders(requestId, ElectionKind.PREFERRED, partitions));
+            case ELECTION_KIND_UNCLEAN -> electUnclean(requestId, partitions);
+            case UNRECOGNIZED -> throw ProblemException.invalid("`kind` is one that this version does not know");
+        };
     }
 
     /// Whoever is in service and does not say how far its log goes may have the most complete one: nobody is
     /// elected before it answers or is out of service.
-    private void electUnclean(
-            RequestId requestId, List<TopicPartition> partitions, StreamObserver<ElectLeadersResponse> response) {
+    private CompletableFuture<ElectLeadersResponse> electUnclean(RequestId requestId, List<TopicPartition> partitions) {
         var image = topics.image();
-        MetadataRequests.answerWhen(reports.ask(image, partitions), response, answers -> {
+        return reports.ask(image, partitions).thenCompose(answers -> {
             var silent = LeaderlessPartitions.silentReplicas(image, partitions, answers);
             var loss = Feature.ELECTIONS_NAME_CANDIDATES.isIn(image.featureLevel())
                     ? Optional.<String>empty()
                     : LeaderlessPartitions.avoidableLoss(image, partitions, answers);
             if (loss.isPresent()) {
-                MetadataRequests.fail(response, ServerProblems.avoidableLoss(loss.get()));
-            } else if (silent.isEmpty()) {
-                var candidates = LeaderlessPartitions.candidates(image, partitions, answers);
-                elect(
-                        new MetadataCommand.ElectLeaders(requestId, ElectionKind.UNCLEAN, partitions, candidates),
-                        response);
-            } else {
-                MetadataRequests.fail(response, ServerProblems.silentReplicas(silent));
+                throw new ProblemException(ServerProblems.avoidableLoss(loss.get()));
             }
+            if (!silent.isEmpty()) {
+                throw new ProblemException(ServerProblems.silentReplicas(silent));
+            }
+            var candidates = LeaderlessPartitions.candidates(image, partitions, answers);
+            return elect(new MetadataCommand.ElectLeaders(requestId, ElectionKind.UNCLEAN, partitions, candidates));
         });
     }
 
-    private void elect(MetadataCommand.ElectLeaders command, StreamObserver<ElectLeadersResponse> response) {
-        requests.propose(
+    private CompletableFuture<ElectLeadersResponse> elect(MetadataCommand.ElectLeaders command) {
+        return requests.propose(
                 command,
                 MetadataReply.LeadersElected.class,
                 "",
-                response,
-                elected -> MetadataRequests.answer(
-                        response,
-                        ElectLeadersResponse.newBuilder()
-                                .addAllOutcomes(elected.results().stream()
-                                        .map(TopicChanges::outcome)
-                                        .toList())
-                                .setMetadataIndex(elected.index())
-                                .build()));
+                elected -> ElectLeadersResponse.newBuilder()
+                        .addAllOutcomes(elected.results().stream()
+                                .map(TopicChanges::outcome)
+                                .toList())
+                        .setMetadataIndex(elected.index())
+                        .build());
     }
 
     private static ElectionOutcome outcome(ElectionResult result) {
@@ -199,26 +171,23 @@ final class TopicChanges {
         };
     }
 
-    void alterReassignments(AlterReassignmentsRequest request, StreamObserver<AlterReassignmentsResponse> response) {
-        if (refused(
-                request.getMovesList().stream().map(PartitionMove::getTarget).toList(), response)) {
-            return;
+    CompletableFuture<AlterReassignmentsResponse> alterReassignments(AlterReassignmentsRequest request) {
+        checkBrokerIds(
+                request.getMovesList().stream().map(PartitionMove::getTarget).toList());
+        var requestId = MetadataRequests.id(request.getRequestId());
+        var moves = new ArrayList<ReplicaMove>(request.getMovesCount());
+        for (var move : request.getMovesList()) {
+            moves.add(new ReplicaMove(
+                    partition(move.getTopic(), move.getPartition()),
+                    move.hasTarget() ? Optional.of(brokers(move.getTarget())) : Optional.empty()));
         }
-        MetadataRequests.id(request.getRequestId(), response).ifPresent(requestId -> {
-            var moves = new ArrayList<ReplicaMove>(request.getMovesCount());
-            for (var move : request.getMovesList()) {
-                moves.add(new ReplicaMove(
-                        partition(move.getTopic(), move.getPartition()),
-                        move.hasTarget() ? Optional.of(brokers(move.getTarget())) : Optional.empty()));
+        var command = new MetadataCommand.AlterReassignments(requestId, moves, request.getOnlySettled());
+        return requests.propose(command, MetadataReply.Batch.class, "", batch -> {
+            var answer = AlterReassignmentsResponse.newBuilder().setMetadataIndex(batch.index());
+            for (int i = 0; i < moves.size(); i++) {
+                answer.addResults(result(batch.results().get(i), request.getMoves(i)));
             }
-            var command = new MetadataCommand.AlterReassignments(requestId, moves, request.getOnlySettled());
-            requests.propose(command, MetadataReply.Batch.class, "", response, batch -> {
-                var answer = AlterReassignmentsResponse.newBuilder().setMetadataIndex(batch.index());
-                for (int i = 0; i < moves.size(); i++) {
-                    answer.addResults(result(batch.results().get(i), request.getMoves(i)));
-                }
-                MetadataRequests.answer(response, answer.build());
-            });
+            return answer.build();
         });
     }
 
@@ -242,15 +211,11 @@ final class TopicChanges {
                 .orElseGet(() -> new TopicPartition(new TopicId(UUID.randomUUID()), 0));
     }
 
-    /// Whether a list of replicas names what can be no broker; the request has been refused for it then.
-    static boolean refused(List<Replicas> replicas, StreamObserver<?> response) {
-        boolean wrong = replicas.stream()
-                .flatMap(each -> each.getBrokerIdsList().stream())
-                .anyMatch(id -> id < 0);
-        if (wrong) {
-            MetadataRequests.fail(response, ServerProblems.invalidRequest("`broker_ids` are not negative"));
+    /// @throws ProblemException if a list of replicas has an id that no broker can have
+    static void checkBrokerIds(List<Replicas> replicas) {
+        if (replicas.stream().flatMap(each -> each.getBrokerIdsList().stream()).anyMatch(id -> id < 0)) {
+            throw ProblemException.invalid("`broker_ids` are not negative");
         }
-        return wrong;
     }
 
     static List<List<BrokerId>> replicas(List<Replicas> replicas) {
@@ -259,29 +224,5 @@ final class TopicChanges {
 
     private static List<BrokerId> brokers(Replicas replicas) {
         return replicas.getBrokerIdsList().stream().map(BrokerId::new).toList();
-    }
-
-    static List<Integer> numbers(List<BrokerId> brokers) {
-        return brokers.stream().map(BrokerId::value).toList();
-    }
-
-    private <T> void change(
-            MetadataCommand command,
-            boolean validateOnly,
-            String topic,
-            StreamObserver<T> response,
-            Function<Boolean, T> answer) {
-        if (!validateOnly) {
-            requests.propose(
-                    command,
-                    MetadataReply.Done.class,
-                    topic,
-                    response,
-                    _ -> MetadataRequests.answer(response, answer.apply(true)));
-        } else if (topics.image().dryRun(command) instanceof MetadataReply.Rejected rejected) {
-            MetadataRequests.fail(response, Rejections.problem(rejected, topic));
-        } else {
-            MetadataRequests.answer(response, answer.apply(false));
-        }
     }
 }

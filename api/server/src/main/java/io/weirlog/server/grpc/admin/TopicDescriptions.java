@@ -55,8 +55,8 @@ final class TopicDescriptions {
         partition.replicas().forEach(replica -> description.addReplicas(replica.value()));
         partition.inSyncReplicas().forEach(replica -> description.addInSyncReplicas(replica.value()));
         description
-                .addAllAddingReplicas(TopicChanges.numbers(partition.addingReplicas()))
-                .addAllRemovingReplicas(TopicChanges.numbers(partition.removingReplicas()));
+                .addAllAddingReplicas(Brokers.numbers(partition.addingReplicas()))
+                .addAllRemovingReplicas(Brokers.numbers(partition.removingReplicas()));
         var view = partitions.view(new TopicPartition(topic.id(), partition.partition()));
         if (view.isPresent() && view.get() instanceof PartitionView.Leading leading) {
             description

@@ -1,17 +1,16 @@
 package io.weirlog.server.grpc.admin;
 
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
 import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.TopicObservation;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.explain.PartitionCauses;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.v1.MeasureTopicsRequest;
 import io.weirlog.v1.MeasureTopicsResponse;
@@ -21,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /// Puts together what each broker measures of the topics that it leads partitions of.
 final class TopicMeasures {
@@ -53,25 +53,18 @@ final class TopicMeasures {
         this.brokers = brokers;
     }
 
-    void measure(MeasureTopicsRequest request, StreamObserver<MeasureTopicsResponse> response) {
+    CompletableFuture<MeasureTopicsResponse> measure(MeasureTopicsRequest request) {
         if (request.getPageSize() < 0 || request.getPageSize() > PAGE_SIZE_MAX || request.getSkip() < 0) {
-            MetadataRequests.fail(
-                    response,
-                    ServerProblems.invalidRequest(
-                            "`page_size` must be between 0 and " + PAGE_SIZE_MAX + ", and `skip` at least 0"));
-            return;
+            throw ProblemException.invalid(
+                    "`page_size` must be between 0 and " + PAGE_SIZE_MAX + ", and `skip` at least 0");
         }
         if (request.getOrder() == TopicOrder.UNRECOGNIZED) {
-            MetadataRequests.fail(
-                    response, ServerProblems.invalidRequest("there is no `order` " + request.getOrderValue()));
-            return;
+            throw ProblemException.invalid("there is no `order` " + request.getOrderValue());
         }
         var image = topics.image();
         var rights = CallRights.current();
-        MetadataRequests.answerWhen(
-                brokers.askAll(image, Observed.OBSERVED_TOPICS),
-                response,
-                answers -> MetadataRequests.answer(response, page(image, rights, request, answers)));
+        return brokers.askAll(image, Observed.OBSERVED_TOPICS)
+                .thenApply(answers -> page(image, rights, request, answers));
     }
 
     /// Of all topics, by their ids. An image has the same objects as the one before for all that has not changed.
@@ -110,7 +103,7 @@ final class TopicMeasures {
                         .toList())
                 .setTotal(found.size())
                 .setSum(found.stream().reduce(TopicMeasure.getDefaultInstance(), TopicMeasures::sum))
-                .addAllSilentBrokers(ObservationCalls.numbers(answers.silent()))
+                .addAllSilentBrokers(Brokers.numbers(answers.silent()))
                 .build();
     }
 

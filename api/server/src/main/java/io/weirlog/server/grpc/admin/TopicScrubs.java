@@ -1,12 +1,12 @@
 package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.v1.BrokerScrub;
 import io.weirlog.v1.ScrubTopicRequest;
@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /// Answers `ScrubTopic`. The brokers with the replicas keep the progress, so any broker can answer the next request.
@@ -32,33 +33,29 @@ final class TopicScrubs {
         this.brokers = brokers;
     }
 
-    void scrub(ScrubTopicRequest request, StreamObserver<ScrubTopicResponse> response) {
+    CompletableFuture<ScrubTopicResponse> scrub(ScrubTopicRequest request) {
         var named = new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, OptionalInt.empty());
-        MetadataRequests.id(request.getRequestId(), response)
-                .ifPresent(id -> TopicLookup.then(topics.onceKnown(List.of(named)), response, () -> {
-                    switch (topics.find(named.topic(), named.topicId(), named.partition())) {
-                        case TopicLookup.Found.Nothing(var problem) -> MetadataRequests.fail(response, problem);
-                        case TopicLookup.Found.Topic(var topic) ->
-                            scrub(id.value(), topic, request.getPartitionsList(), response);
-                    }
-                }));
+        var id = MetadataRequests.id(request.getRequestId()).value();
+        return topics.onceKnown(
+                List.of(named),
+                () -> scrub(
+                        id,
+                        topics.require(named.topic(), named.topicId(), named.partition()),
+                        request.getPartitionsList()));
     }
 
-    private void scrub(UUID id, TopicImage topic, List<Integer> named, StreamObserver<ScrubTopicResponse> response) {
+    private CompletableFuture<ScrubTopicResponse> scrub(UUID id, TopicImage topic, List<Integer> named) {
         int count = topic.partitions().size();
         var unknown = named.stream()
                 .filter(partition -> partition < 0 || partition >= count)
                 .findFirst();
         if (unknown.isPresent()) {
-            MetadataRequests.fail(response, ServerProblems.unknownPartition(topic.name(), unknown.get(), count));
-            return;
+            throw new ProblemException(ServerProblems.unknownPartition(topic.name(), unknown.get(), count));
         }
         var replicas = replicas(
                 topic, named.isEmpty() ? IntStream.range(0, count).boxed().toList() : new TreeSet<>(named));
-        MetadataRequests.answerWhen(
-                brokers.scrub(topics.image(), id, topic.id(), replicas),
-                response,
-                answers -> MetadataRequests.answer(response, answer(id, replicas.keySet(), answers.given())));
+        return brokers.scrub(topics.image(), id, topic.id(), replicas)
+                .thenApply(answers -> answer(id, replicas.keySet(), answers.given()));
     }
 
     private static Map<BrokerId, List<Integer>> replicas(TopicImage topic, Collection<Integer> partitions) {

@@ -3,7 +3,6 @@ package io.weirlog.server.grpc.consume;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -17,8 +16,10 @@ import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.Routes;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -85,18 +86,10 @@ public final class ConsumerApi implements AutoCloseable {
 
     /// @param groups the way to the groups' coordinators; empty where other brokers call
     public ServerServiceDefinition definition(Optional<GroupPort> groups) {
-        var listOffsets = ConsumerServiceGrpc.getListOffsetsMethod();
-        var descriptor = ServiceDescriptor.newBuilder(ConsumerServiceGrpc.SERVICE_NAME)
-                .setSchemaDescriptor(ConsumerServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
-                .addMethod(methods.fetch())
-                .addMethod(methods.consume())
-                .addMethod(listOffsets)
-                .build();
-        return ServerServiceDefinition.builder(descriptor)
-                .addMethod(methods.fetch(), ServerCalls.asyncUnaryCall(this::fetch))
-                .addMethod(
-                        methods.consume(), ServerCalls.asyncBidiStreamingCall(responses -> consume(responses, groups)))
-                .addMethod(listOffsets, ServerCalls.asyncUnaryCall(this::listOffsets))
+        return new ServiceBuilder(ConsumerServiceGrpc.getServiceDescriptor())
+                .add(methods.fetch(), ServerCalls.asyncUnaryCall(this::fetch))
+                .add(methods.consume(), ServerCalls.asyncBidiStreamingCall(responses -> consume(responses, groups)))
+                .async(ConsumerServiceGrpc.getListOffsetsMethod(), this::listOffsets)
                 .build();
     }
 
@@ -166,23 +159,18 @@ public final class ConsumerApi implements AutoCloseable {
                         .isPresent());
     }
 
-    private void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> response) {
+    private CompletableFuture<ListOffsetsResponse> listOffsets(ListOffsetsRequest request) {
         if (request.getPartitionsCount() == 0 || request.getPartitionsCount() > OffsetLookups.PARTITIONS_MAX) {
-            response.onError(Problems.toStatus(ServerProblems.invalidRequest("a request names 1 to "
-                    + OffsetLookups.PARTITIONS_MAX + " partitions, not " + request.getPartitionsCount())));
-            return;
+            throw ProblemException.invalid("a request names 1 to " + OffsetLookups.PARTITIONS_MAX + " partitions, not "
+                    + request.getPartitionsCount());
         }
         var names = request.getPartitionsList().stream()
                 .map(wanted -> new TopicLookup.Named(
                         wanted.getTopic(), wanted.getTopicId(), OptionalInt.of(wanted.getPartition())))
                 .toList();
-        TopicLookup.then(topics.onceKnown(names), response, () -> {
-            var _ = offsets.list(request).thenAccept(listed -> {
-                response.onNext(
+        return topics.onceKnown(names, () -> offsets.list(request))
+                .thenApply(listed ->
                         ListOffsetsResponse.newBuilder().addAllOffsets(listed).build());
-                response.onCompleted();
-            });
-        });
     }
 
     @Override

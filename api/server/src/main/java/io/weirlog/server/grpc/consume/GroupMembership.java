@@ -6,7 +6,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.group.GroupPort;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommittedOffset;
@@ -227,7 +227,7 @@ final class GroupMembership {
 
     static Problem problem(Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof RelayException told
+        return cause instanceof ProblemException told
                 ? told.problem()
                 : ServerProblems.internal("the group's coordinator could not be asked: see the broker's log");
     }

@@ -11,14 +11,16 @@ import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Routing;
 import io.weirlog.wire.Problems;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +64,7 @@ public final class CoordinatorCalls<Q, R> {
         this.executor = executor;
     }
 
-    /// Fails with a [RelayException].
+    /// Fails with a [ProblemException].
     ///
     /// @param waitMillisMax how long to look for the coordinator and to wait for its answer
     public <M, A> CompletableFuture<A> call(CoordinatorCall<M, A, Q, R> call, M message, long waitMillisMax) {
@@ -84,8 +86,17 @@ public final class CoordinatorCalls<Q, R> {
         return kind.topic()
                 .in(topics.image())
                 .map(topic -> here(call, message, CoordinatorTopic.partitionOf(id, topic)))
-                .orElseGet(
-                        () -> CompletableFuture.failedFuture(new RelayException(notCoordinator(id, Optional.empty()))));
+                .orElseGet(() -> ProblemException.failed(notCoordinator(id, Optional.empty())));
+    }
+
+    /// Lets other brokers make these calls. Only this broker's own coordinators answer them.
+    public ServiceBuilder serveHere(ServiceBuilder service, List<CoordinatorCall<?, ?, Q, R>> calls) {
+        calls.forEach(call -> serveHere(service, call));
+        return service;
+    }
+
+    private <M, A> void serveHere(ServiceBuilder service, CoordinatorCall<M, A, Q, R> call) {
+        service.async(call.rpc(), message -> callHere(call, message));
     }
 
     private static long deadline(long waitMillisMax) {
@@ -94,8 +105,7 @@ public final class CoordinatorCalls<Q, R> {
 
     private <M, A> CompletableFuture<A> here(CoordinatorCall<M, A, Q, R> call, M message, TopicPartition partition) {
         return switch (call.reader().read(message, topics.image())) {
-            case CoordinatorCall.Read.Wrong<Q>(var problem) ->
-                CompletableFuture.failedFuture(new RelayException(problem));
+            case CoordinatorCall.Read.Wrong<Q>(var problem) -> ProblemException.failed(problem);
             case CoordinatorCall.Read.Request<Q>(var request) ->
                 coordinators
                         .ask(partition, request)
@@ -107,11 +117,10 @@ public final class CoordinatorCalls<Q, R> {
             CoordinatorCall<M, A, Q, R> call, M message, Optional<Leader> leader, Answer<R> answer) {
         var id = call.id().apply(message);
         return switch (answer) {
-            case Answer.NotCoordinator<R>() ->
-                CompletableFuture.failedFuture(new RelayException(notCoordinator(id, leader)));
+            case Answer.NotCoordinator<R>() -> ProblemException.failed(notCoordinator(id, leader));
             case Answer.Given<R>(var reply) ->
                 kind.refusal(reply, id)
-                        .map(refusal -> CompletableFuture.<A>failedFuture(new RelayException(refusal)))
+                        .map(refusal -> ProblemException.<A>failed(refusal))
                         .orElseGet(() -> CompletableFuture.completedFuture(call.writer()
                                 .write(message, reply, leader.orElseGet(Leader::getDefaultInstance), topics.image())));
         };
@@ -177,7 +186,7 @@ public final class CoordinatorCalls<Q, R> {
             }
             var elsewhere = !topics.isSelf(leader.get());
             if (elsewhere && !mayRelay) {
-                answer.completeExceptionally(new RelayException(notCoordinator(id, leader)));
+                answer.completeExceptionally(new ProblemException(notCoordinator(id, leader)));
                 return;
             }
             var asked = elsewhere
@@ -214,7 +223,7 @@ public final class CoordinatorCalls<Q, R> {
         private void failed(Problem problem) {
             var isFinal = !mayHelp(problem) || !mayRelay || millisLeft() <= BACKOFF_MILLIS;
             if (isFinal || answer.isDone()) {
-                answer.completeExceptionally(new RelayException(problem));
+                answer.completeExceptionally(new ProblemException(problem));
                 return;
             }
             message = call.again().apply(message);
@@ -222,7 +231,7 @@ public final class CoordinatorCalls<Q, R> {
                 var _ = relay.timers()
                         .schedule(() -> executor.execute(this::attempt), BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
-                answer.completeExceptionally(new RelayException(problem));
+                answer.completeExceptionally(new ProblemException(problem));
             }
         }
 
@@ -235,7 +244,7 @@ public final class CoordinatorCalls<Q, R> {
                                             ? failure.getCause()
                                             : failure;
                                     answer.completeExceptionally(
-                                            new RelayException(unmade(String.valueOf(cause.getMessage()))));
+                                            new ProblemException(unmade(String.valueOf(cause.getMessage()))));
                                 } else if (obstacle.isPresent()) {
                                     failed(unmade(obstacle.get()));
                                 } else {

@@ -12,8 +12,8 @@ import io.weirlog.server.grpc.auth.VisiblePages;
 import io.weirlog.server.grpc.auth.VisiblePages.Page;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
 import java.util.ArrayList;
@@ -84,8 +84,8 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
     public final CompletableFuture<A> everywhere(M request, CallRights rights) {
         var query = query(request);
         if (query.pageSize() < 0 || query.pageSize() > PAGE_SIZE_MAX) {
-            return CompletableFuture.failedFuture(new RelayException(
-                    ServerProblems.invalidRequest("`page_size` must be between 0 and " + PAGE_SIZE_MAX)));
+            return ProblemException.failed(
+                    ServerProblems.invalidRequest("`page_size` must be between 0 and " + PAGE_SIZE_MAX));
         }
         VisiblePages.Source<T> source = (after, size) -> everywhere(withPage(request, after, size));
         var page = rights.seeAll()

@@ -12,7 +12,7 @@ import io.weirlog.v1.LeaveResponse;
 import java.util.concurrent.CompletableFuture;
 
 /// The coordinators of groups, wherever they are. All answers fail with what the client is to be told
-/// ([io.weirlog.server.relay.RelayException]), and come on any thread.
+/// ([ProblemException]), and come on any thread.
 public interface GroupPort {
     /// @param waitMillisMax how long to look for the coordinator and to wait for its answer
     CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, long waitMillisMax);

@@ -26,6 +26,7 @@ import io.weirlog.v1.LeaveResponse;
 import io.weirlog.v1.Routing;
 import io.weirlog.v1.SetOffsetsRequest;
 import io.weirlog.v1.SetOffsetsResponse;
+import java.util.List;
 import java.util.function.Function;
 
 /// The RPCs that a group's coordinator answers.
@@ -102,6 +103,9 @@ public final class GroupRpcs {
             SetOffsetsRequest::getRouting,
             GroupRequests::setOffsets,
             (request, reply, coordinator, _) -> GroupResponses.set(request, reply, coordinator));
+
+    static final List<CoordinatorCall<?, ?, GroupRequest, GroupReply>> ALL = List.of(
+            HEARTBEAT, LEAVE, COMMIT_OFFSETS, FETCH_OFFSETS, DESCRIBE_GROUP, DELETE_GROUP, DELETE_OFFSETS, SET_OFFSETS);
 
     private GroupRpcs() {}
 

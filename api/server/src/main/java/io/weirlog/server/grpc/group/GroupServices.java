@@ -201,11 +201,6 @@ public final class GroupServices implements AutoCloseable {
                 new GroupMeters.Sources(calls, listing, lags), registry, detail, interval, timers, executor);
     }
 
-    /// For other brokers.
-    public GroupCoordinatorApi coordinatorApi() {
-        return new GroupCoordinatorApi(calls, listing);
-    }
-
     @Override
     public void close() {
         coordinators.close();

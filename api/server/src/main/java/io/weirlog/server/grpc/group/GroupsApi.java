@@ -1,31 +1,24 @@
 package io.weirlog.server.grpc.group;
 
-import io.grpc.Context;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.grpc.coordinator.CoordinatorCall;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
-import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.CommitOffsetsResponse;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.FetchOffsetsResponse;
+import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.HeartbeatResponse;
-import io.weirlog.v1.ListGroupsRequest;
-import io.weirlog.v1.ListGroupsResponse;
-import io.weirlog.v1.SetOffsetsRequest;
-import io.weirlog.v1.SetOffsetsResponse;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// The service as clients call it: brings each call to the coordinator of its group, wherever that is.
-public final class GroupsApi extends GroupsTranslation {
+public final class GroupsApi {
     private static final long WAIT_MILLIS_DEFAULT = 15_000;
 
     private final CoordinatorCalls<GroupRequest, GroupReply> calls;
@@ -50,67 +43,61 @@ public final class GroupsApi extends GroupsTranslation {
         this.resets = resets;
     }
 
-    /// As long as the caller waits, or a time that no answer should take.
-    private static long waitMillis() {
-        return Optional.ofNullable(Context.current().getDeadline())
-                .map(deadline -> Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS)))
-                .orElse(WAIT_MILLIS_DEFAULT);
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(GroupsServiceGrpc.getServiceDescriptor())
+                .async(GroupsServiceGrpc.getHeartbeatMethod(), this::heartbeat)
+                .async(GroupsServiceGrpc.getLeaveMethod(), request -> call(GroupRpcs.LEAVE, request))
+                .async(GroupsServiceGrpc.getCommitOffsetsMethod(), request -> commits.commit(request, waitMillis()))
+                .async(GroupsServiceGrpc.getFetchOffsetsMethod(), this::fetchOffsets)
+                .async(
+                        GroupsServiceGrpc.getListGroupsMethod(),
+                        request -> listing.everywhere(request, CallRights.current()))
+                .async(GroupsServiceGrpc.getDescribeGroupMethod(), this::describeGroup)
+                .async(GroupsServiceGrpc.getDeleteGroupMethod(), request -> call(GroupRpcs.DELETE_GROUP, request))
+                .async(GroupsServiceGrpc.getDeleteOffsetsMethod(), request -> call(GroupRpcs.DELETE_OFFSETS, request))
+                .async(GroupsServiceGrpc.getSetOffsetsMethod(), request -> resets.set(request, waitMillis()))
+                .build();
     }
 
-    @Override
-    <M, A> CompletableFuture<A> call(CoordinatorCall<M, A, GroupRequest, GroupReply> call, M request) {
+    /// The service for other brokers: only this broker's own coordinators answer.
+    public ServerServiceDefinition relayedDefinition() {
+        return calls.serveHere(new ServiceBuilder(GroupsServiceGrpc.getServiceDescriptor()), GroupRpcs.ALL)
+                .async(GroupsServiceGrpc.getListGroupsMethod(), listing::here)
+                .build();
+    }
+
+    private static long waitMillis() {
+        return ServiceBuilder.waitMillis(WAIT_MILLIS_DEFAULT);
+    }
+
+    private <M, A> CompletableFuture<A> call(CoordinatorCall<M, A, GroupRequest, GroupReply> call, M request) {
         return calls.call(call, request, waitMillis());
     }
 
     /// A member that has no id yet gets one here: so it is the same one however often its coordinator has to be asked.
-    @Override
-    public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> response) {
+    private CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
         var named = request.getMemberId().isEmpty() && request.getMemberEpoch() == 0
                 ? request.toBuilder().setMemberId(UUID.randomUUID().toString()).build()
                 : request;
-        super.heartbeat(named, response);
+        return call(GroupRpcs.HEARTBEAT, named);
     }
 
-    @Override
-    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> response) {
-        tell(listing.everywhere(request, CallRights.current()), response);
-    }
-
-    @Override
-    public void describeGroup(DescribeGroupRequest request, StreamObserver<DescribeGroupResponse> response) {
+    public CompletableFuture<DescribeGroupResponse> describeGroup(DescribeGroupRequest request) {
         var rights = CallRights.current();
         var described = call(GroupRpcs.DESCRIBE_GROUP, request).thenApply(group -> VisibleOffsets.of(group, rights));
-        tell(
-                request.getWithoutOffsets()
-                        ? described.thenApply(
-                                group -> group.toBuilder().clearOffsets().build())
-                        : described
-                                .thenCompose(lags::added)
-                                .thenApply(group -> request.getOnlyLag() ? summary(group) : group),
-                response);
+        return request.getWithoutOffsets()
+                ? described.thenApply(group -> group.toBuilder().clearOffsets().build())
+                : described.thenCompose(lags::added).thenApply(group -> request.getOnlyLag() ? summary(group) : group);
     }
 
     private static DescribeGroupResponse summary(DescribeGroupResponse group) {
         return group.toBuilder().clearMembers().clearOffsets().build();
     }
 
-    @Override
-    public void fetchOffsets(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> response) {
+    private CompletableFuture<FetchOffsetsResponse> fetchOffsets(FetchOffsetsRequest request) {
         var rights = CallRights.current();
-        tell(
-                call(GroupRpcs.FETCH_OFFSETS, request)
-                        .thenApply(offsets -> VisibleOffsets.of(offsets, rights))
-                        .thenCompose(negatives::resolved),
-                response);
-    }
-
-    @Override
-    public void commitOffsets(CommitOffsetsRequest request, StreamObserver<CommitOffsetsResponse> response) {
-        tell(commits.commit(request, waitMillis()), response);
-    }
-
-    @Override
-    public void setOffsets(SetOffsetsRequest request, StreamObserver<SetOffsetsResponse> response) {
-        tell(resets.set(request, waitMillis()), response);
+        return call(GroupRpcs.FETCH_OFFSETS, request)
+                .thenApply(offsets -> VisibleOffsets.of(offsets, rights))
+                .thenCompose(negatives::resolved);
     }
 }

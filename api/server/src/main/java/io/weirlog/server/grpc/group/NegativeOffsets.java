@@ -2,7 +2,7 @@ package io.weirlog.server.grpc.group;
 
 import static io.weirlog.coordinator.group.CommittedOffset.LATEST;
 
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.CommittedOffset;
 import io.weirlog.v1.FetchOffsetsResponse;
 import io.weirlog.v1.ListOffsetsPartition;
@@ -48,7 +48,7 @@ public final class NegativeOffsets {
                 : Optional.empty();
     }
 
-    /// Fails with a [RelayException] if a leader cannot be asked.
+    /// Fails with a [ProblemException] if a leader cannot be asked.
     CompletableFuture<FetchOffsetsResponse> resolved(FetchOffsetsResponse fetched) {
         var queries = fetched.getOffsetsList().stream()
                 .filter(CommittedOffset::hasNegativeOffset)
@@ -67,7 +67,7 @@ public final class NegativeOffsets {
                     var end = next.next();
                     var offset = at(fetched.getOffsets(i), end);
                     if (offset.isEmpty()) {
-                        return CompletableFuture.failedFuture(new RelayException(end.getProblem()));
+                        return ProblemException.failed(end.getProblem());
                     }
                     answer.setOffsets(i, offset.get());
                 }

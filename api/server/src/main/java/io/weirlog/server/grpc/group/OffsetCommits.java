@@ -57,7 +57,7 @@ final class OffsetCommits {
     private record Suspect(int index, Place place, OffsetCommit commit) {}
 
     /// The group's own, wherever it is. Fails with what the client is to be told
-    /// ([io.weirlog.server.relay.RelayException]).
+    /// ([ProblemException]).
     interface Coordinator {
         CompletableFuture<CommitOffsetsResponse> commit(CommitOffsetsRequest request, long waitMillisMax);
 
@@ -98,7 +98,7 @@ final class OffsetCommits {
         known.reached(partition, end);
     }
 
-    /// Fails with a [io.weirlog.server.relay.RelayException].
+    /// Fails with a [ProblemException].
     ///
     /// @param waitMillisMax how long to look for the coordinator and to wait for its answer
     CompletableFuture<CommitOffsetsResponse> commit(CommitOffsetsRequest request, long waitMillisMax) {

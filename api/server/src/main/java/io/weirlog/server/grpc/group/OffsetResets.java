@@ -8,7 +8,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.CommittedOffset;
 import io.weirlog.v1.FetchOffsetsRequest;
@@ -67,12 +67,12 @@ public final class OffsetResets {
         }
     }
 
-    /// Fails with a [RelayException].
+    /// Fails with a [ProblemException].
     public CompletableFuture<SetOffsetsResponse> set(SetOffsetsRequest request, long waitMillisMax) {
         List<Wanted> wanted = new ArrayList<>();
         var problem = expand(request, wanted);
         if (problem.isPresent()) {
-            return CompletableFuture.failedFuture(new RelayException(problem.get()));
+            return ProblemException.failed(problem.get());
         }
         return committed(request.getGroupId(), waitMillisMax)
                 .thenCompose(old -> {

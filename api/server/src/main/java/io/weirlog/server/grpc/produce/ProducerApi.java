@@ -1,7 +1,6 @@
 package io.weirlog.server.grpc.produce;
 
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -15,6 +14,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.AppendResult;
@@ -67,16 +67,10 @@ public final class ProducerApi implements AutoCloseable {
     }
 
     public ServerServiceDefinition definition() {
-        var descriptor = ServiceDescriptor.newBuilder(ProducerServiceGrpc.SERVICE_NAME)
-                .setSchemaDescriptor(ProducerServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
-                .addMethod(methods.append())
-                .addMethod(methods.produce())
-                .addMethod(ProducerServiceGrpc.getInitProducerMethod())
-                .build();
-        return ServerServiceDefinition.builder(descriptor)
-                .addMethod(methods.append(), ServerCalls.asyncUnaryCall(this::append))
-                .addMethod(methods.produce(), ServerCalls.asyncBidiStreamingCall(this::produce))
-                .addMethod(ProducerServiceGrpc.getInitProducerMethod(), ServerCalls.asyncUnaryCall(inits::init))
+        return new ServiceBuilder(ProducerServiceGrpc.getServiceDescriptor())
+                .add(methods.append(), ServerCalls.asyncUnaryCall(this::append))
+                .add(methods.produce(), ServerCalls.asyncBidiStreamingCall(this::produce))
+                .async(ProducerServiceGrpc.getInitProducerMethod(), inits::init)
                 .build();
     }
 

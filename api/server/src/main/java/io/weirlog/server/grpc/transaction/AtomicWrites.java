@@ -17,7 +17,7 @@ import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.transaction.TransactionMessages;
 import io.weirlog.server.transaction.TransactionProblems;
@@ -27,7 +27,6 @@ import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.EndTransactionRequest;
-import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionRef;
@@ -79,7 +78,7 @@ public final class AtomicWrites {
         this.executor = executor;
     }
 
-    /// Fails with a [RelayException].
+    /// Fails with a [ProblemException].
     ///
     /// @param begun called once before anything is written, or the request has failed
     CompletableFuture<WriteResponse> write(WritePlan plan, Runnable begun) {
@@ -131,7 +130,8 @@ public final class AtomicWrites {
                             answer -> switch (answer.getAnswerCase()) {
                                 case DONE -> done(answer.getDone());
                                 case BEGUN -> write(answer.getBegun());
-                                case ANSWER_NOT_SET -> failure(refusal.orElseGet(TransactionProblems::clientGone));
+                                case ANSWER_NOT_SET ->
+                                    ProblemException.failed(refusal.orElseGet(TransactionProblems::clientGone));
                             },
                             executor);
         }
@@ -139,10 +139,6 @@ public final class AtomicWrites {
         /// An attempt whose client is gone must not begin: it would abort the one that the client waits for.
         private BeginWriteRequest wanted(BeginWriteRequest begin) {
             return call.isCancelled() ? begin.toBuilder().setFindOnly(true).build() : begin;
-        }
-
-        private static <T> CompletableFuture<T> failure(Problem problem) {
-            return CompletableFuture.failedFuture(new RelayException(problem));
         }
 
         private CompletableFuture<WriteResponse> done(WriteDone done) {
@@ -183,7 +179,7 @@ public final class AtomicWrites {
                         failed = true;
                         abort(transaction);
                         var problem = Relay.problem(topics.self(), failure);
-                        return failure(
+                        return ProblemException.failed(
                                 TransactionProblems.endsAttempt(problem)
                                         ? TransactionProblems.attemptAborted()
                                         : problem);
@@ -201,7 +197,7 @@ public final class AtomicWrites {
         /// offsets as they were, and writes the same records under another id.
         private CompletableFuture<Void> clientWaits() {
             return call.isCancelled()
-                    ? failure(TransactionProblems.clientGone())
+                    ? ProblemException.failed(TransactionProblems.clientGone())
                     : CompletableFuture.completedFuture(null);
         }
 
@@ -255,7 +251,7 @@ public final class AtomicWrites {
                     || millisLeft() <= RETRY_MILLIS
                     || failed
                     || call.isCancelled()) {
-                return failure(problem);
+                return ProblemException.failed(problem);
             }
             var later = new CompletableFuture<Void>();
             var _ = relay.timers().schedule(() -> later.complete(null), RETRY_MILLIS, TimeUnit.MILLISECONDS);
@@ -278,7 +274,7 @@ public final class AtomicWrites {
                     .thenCompose(response -> response.getResultsList().stream()
                             .filter(result -> result.hasProblem())
                             .findFirst()
-                            .map(result -> Course.<Void>failure(result.getProblem()))
+                            .map(result -> ProblemException.<Void>failed(result.getProblem()))
                             .orElseGet(() -> CompletableFuture.completedFuture(null)));
         }
 
@@ -297,7 +293,7 @@ public final class AtomicWrites {
                             response(written).setVisible(answer.getVisible()).build())
                     .exceptionallyCompose(failure -> {
                         var problem = Relay.problem(topics.self(), failure);
-                        return failure(
+                        return ProblemException.failed(
                                 TransactionProblems.endsAttempt(problem)
                                         ? TransactionProblems.attemptAborted()
                                         : TransactionProblems.commitUnknown(problem));

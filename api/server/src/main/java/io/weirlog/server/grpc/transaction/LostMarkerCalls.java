@@ -20,8 +20,8 @@ import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.partition.LeadershipCheck;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.transaction.TransactionMessages;
 import io.weirlog.server.transaction.TransactionProblems;
 import io.weirlog.v1.Problem;
@@ -81,7 +81,7 @@ final class LostMarkerCalls implements LostMarkers.Calls {
             TopicPartition partition, MethodDescriptor<Q, R> rpc, Q request, Function<Q, CompletableFuture<R>> here) {
         Optional<BrokerId> leader = topics.image().partition(partition).flatMap(PartitionImage::leader);
         if (leader.isEmpty()) {
-            return refused(noLeader(partition));
+            return ProblemException.failed(noLeader(partition));
         }
         return leader.get().equals(topics.self())
                 ? here.apply(request)
@@ -91,13 +91,13 @@ final class LostMarkerCalls implements LostMarkers.Calls {
     CompletableFuture<FindOpenTransactionResponse> findHere(FindOpenTransactionRequest request) {
         var partition = TransactionMessages.partition(request.getPartition());
         if (partition.isEmpty()) {
-            return refused(ServerProblems.invalidRequest("a partition that cannot be"));
+            return ProblemException.failed(ServerProblems.invalidRequest("a partition that cannot be"));
         }
         return producers(partition.get())
                 .completeOnTimeout(Optional.empty(), WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenCompose(producers -> producers.isPresent()
                         ? CompletableFuture.completedFuture(open(producers.get(), request.getProducerId()))
-                        : refused(noLeader(partition.get())));
+                        : ProblemException.failed(noLeader(partition.get())));
     }
 
     /// Empty unless this broker is sure to lead the partition. A deposed leader would miss an open transaction,
@@ -127,7 +127,7 @@ final class LostMarkerCalls implements LostMarkers.Calls {
         var producer = TransactionMessages.producer(request.getProducer());
         var partition = TransactionMessages.partition(request.getPartition());
         if (coordinator.isEmpty() || producer.isEmpty() || partition.isEmpty()) {
-            return refused(ServerProblems.invalidRequest("a producer or a partition that cannot be"));
+            return ProblemException.failed(ServerProblems.invalidRequest("a producer or a partition that cannot be"));
         }
         return coordinators
                 .ask(
@@ -136,13 +136,14 @@ final class LostMarkerCalls implements LostMarkers.Calls {
                 .completeOnTimeout(new Answer.NotCoordinator<>(), WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenCompose(answer -> switch (answer) {
                     case Answer.Given<TransactionReply>(var reply) -> released(reply);
-                    case Answer.NotCoordinator<TransactionReply>() -> refused(noLeader(coordinator.get()));
+                    case Answer.NotCoordinator<TransactionReply>() ->
+                        ProblemException.failed(noLeader(coordinator.get()));
                 });
     }
 
     private static CompletableFuture<ReleaseProducerResponse> released(TransactionReply reply) {
         if (reply instanceof TransactionReply.Refused refusal) {
-            return refused(TransactionProblems.problem(refusal, ""));
+            return ProblemException.failed(TransactionProblems.problem(refusal, ""));
         }
         var response = ReleaseProducerResponse.newBuilder();
         if (reply instanceof TransactionReply.Held(var id, var isDecided)) {
@@ -156,9 +157,5 @@ final class LostMarkerCalls implements LostMarkers.Calls {
     private Problem noLeader(TopicPartition partition) {
         var topic = topics.image().topic(partition.topicId()).map(found -> found.name());
         return ServerProblems.opening(topic.orElse(""), partition.partition());
-    }
-
-    private static <A> CompletableFuture<A> refused(Problem problem) {
-        return CompletableFuture.failedFuture(new RelayException(problem));
     }
 }

@@ -12,7 +12,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.transaction.MarkerLeaders;
 import io.weirlog.server.transaction.PartitionMarker;
 import io.weirlog.server.transaction.TransactionProblems;
@@ -47,7 +47,7 @@ final class LostMarkers {
     private final MarkerLeaders leaders;
     private final Executor executor;
 
-    /// The questions to other brokers, or to this one. Each is asked once, and fails with a [RelayException].
+    /// The questions to other brokers, or to this one. Each is asked once, and fails with a [ProblemException].
     interface Calls {
         CompletableFuture<FindOpenTransactionResponse> find(TopicPartition partition, long producerId);
 
@@ -64,32 +64,29 @@ final class LostMarkers {
         this.executor = executor;
     }
 
-    /// Completes once the marker is committed. Fails with a [RelayException].
+    /// Completes once the marker is committed. Fails with a [ProblemException].
     ///
     /// @param rights of the caller, who learns only the transactional ids that it may know
     CompletableFuture<Void> abort(AbortTransactionRequest request, CallRights rights) {
         if (!request.getTransactionalId().isEmpty() || !request.hasPartition() || !request.hasProducerId()) {
-            return refused(ServerProblems.invalidRequest(
+            return ProblemException.failed(ServerProblems.invalidRequest(
                     "give either `transactional_id`, or `topic`, `partition` and `producer_id`"));
         }
         if (request.getPartition() < 0 || request.getProducerId() < 0) {
-            return refused(ServerProblems.invalidRequest("`partition` and `producer_id` must not be negative"));
+            return ProblemException.failed(
+                    ServerProblems.invalidRequest("`partition` and `producer_id` must not be negative"));
         }
         var named = new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, OptionalInt.of(request.getPartition()));
         return topics.onceKnown(List.of(named)).thenCompose(_ -> switch (topics.find(
                 named.topic(), named.topicId(), named.partition())) {
-            case TopicLookup.Found.Nothing(var problem) -> refused(problem);
+            case TopicLookup.Found.Nothing(var problem) -> ProblemException.failed(problem);
             case TopicLookup.Found.Topic(var topic) ->
                 new Abort(request, new TopicPartition(topic.id(), request.getPartition()), rights).run();
         });
     }
 
-    private static <A> CompletableFuture<A> refused(Problem problem) {
-        return CompletableFuture.failedFuture(new RelayException(problem));
-    }
-
     private static CompletableFuture<Void> unless(Optional<Problem> problem) {
-        return problem.isPresent() ? refused(problem.get()) : CompletableFuture.completedFuture(null);
+        return problem.isPresent() ? ProblemException.failed(problem.get()) : CompletableFuture.completedFuture(null);
     }
 
     private final class Abort {
@@ -111,10 +108,11 @@ final class LostMarkers {
 
         private CompletableFuture<Void> end(FindOpenTransactionResponse open) {
             if (!open.hasStartOffset()) {
-                return refused(notOpen());
+                return ProblemException.failed(notOpen());
             }
             if (open.getProducerEpoch() < 0 || open.getProducerEpoch() > Producer.EPOCH_MAX) {
-                return refused(ServerProblems.internal("the transaction has an epoch that no coordinator gives"));
+                return ProblemException.failed(
+                        ServerProblems.internal("the transaction has an epoch that no coordinator gives"));
             }
             var producer = new Producer(producerId, (short) open.getProducerEpoch());
             var marker = new TransactionMarker(
@@ -135,7 +133,8 @@ final class LostMarkers {
             return calls.find(partition, producerId)
                     .thenCompose(now -> now.getLastTransactionNumber() == open.getLastTransactionNumber()
                             ? CompletableFuture.<Void>completedFuture(null)
-                            : refused(TransactionProblems.endedMeanwhile(topic, partition.partition(), producerId)));
+                            : ProblemException.failed(
+                                    TransactionProblems.endedMeanwhile(topic, partition.partition(), producerId)));
         }
 
         /// Fails unless the same transaction is still open.
@@ -152,7 +151,7 @@ final class LostMarkers {
         private CompletableFuture<Void> release(Producer producer, boolean fences) {
             var own = TransactionsTopic.in(topics.image());
             if (own.isEmpty()) {
-                return refused(TransactionProblems.unasked("this broker does not know the topic yet"));
+                return ProblemException.failed(TransactionProblems.unasked("this broker does not know the topic yet"));
             }
             var release = new TransactionRequest.Release(producer, partition, fences);
             var asked = own.get().partitions().stream()
@@ -176,13 +175,15 @@ final class LostMarkers {
 
         private CompletableFuture<Void> write(TransactionMarker marker) {
             return switch (leaders.place(partition)) {
-                case MarkerLeaders.Place.Gone() -> refused(ServerProblems.unknownTopic(topic));
-                case MarkerLeaders.Place.Nowhere() -> refused(ServerProblems.opening(topic, partition.partition()));
+                case MarkerLeaders.Place.Gone() -> ProblemException.failed(ServerProblems.unknownTopic(topic));
+                case MarkerLeaders.Place.Nowhere() ->
+                    ProblemException.failed(ServerProblems.opening(topic, partition.partition()));
                 case MarkerLeaders.Place.At(var leader) ->
                     leaders.write(leader, List.of(new PartitionMarker(partition, marker, true)))
                             .thenCompose(written -> written.equals(List.of(true))
                                     ? CompletableFuture.<Void>completedFuture(null)
-                                    : refused(TransactionProblems.markerUnconfirmed(topic, partition.partition())));
+                                    : ProblemException.failed(
+                                            TransactionProblems.markerUnconfirmed(topic, partition.partition())));
             };
         }
     }

@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.transaction;
 
-import io.grpc.stub.StreamObserver;
 import io.weirlog.server.grpc.group.GroupPort;
 import io.weirlog.server.grpc.produce.ProducerApi;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -21,22 +21,7 @@ public final class ServiceLogs implements AtomicWrites.Logs {
 
     @Override
     public CompletableFuture<AppendResponse> append(AppendRequest request) {
-        var answer = new CompletableFuture<AppendResponse>();
-        producer.append(request, new StreamObserver<>() {
-            @Override
-            public void onNext(AppendResponse response) {
-                answer.complete(response);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                answer.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        });
-        return answer;
+        return ServiceBuilder.responseOf(response -> producer.append(request, response));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.weirlog.server.grpc.transaction;
 
-import io.grpc.Context;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.core.Feature;
@@ -11,10 +10,11 @@ import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.grpc.coordinator.CoordinatorCall;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.transaction.TransactionProblems;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
@@ -27,16 +27,16 @@ import io.weirlog.v1.InitTransactionsResponse;
 import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.ListTransactionsResponse;
 import io.weirlog.v1.Problem;
+import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
 import io.weirlog.v1.WriteResponse;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The service as clients call it: brings each call to the coordinator of its transactional id, wherever that is.
-public final class TransactionApi extends TransactionTranslation {
+public final class TransactionApi {
     /// Longer than any answer should take.
     private static final long WAIT_MILLIS_DEFAULT = 30_000;
 
@@ -65,11 +65,16 @@ public final class TransactionApi extends TransactionTranslation {
         this.memory = memory;
     }
 
-    /// As long as the caller waits, or that time if it does not say.
-    private static long waitMillis(long otherwise) {
-        return Optional.ofNullable(Context.current().getDeadline())
-                .map(deadline -> Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS)))
-                .orElse(otherwise);
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(TransactionServiceGrpc.getServiceDescriptor())
+                .async(TransactionServiceGrpc.getWriteMethod(), this::write)
+                .async(TransactionServiceGrpc.getInitTransactionsMethod(), this::initTransactions)
+                .async(TransactionServiceGrpc.getEndTransactionMethod(), request -> call(TransactionRpcs.END, request))
+                .async(TransactionServiceGrpc.getListTransactionsMethod(), this::listTransactions)
+                .async(TransactionServiceGrpc.getDescribeTransactionMethod(), this::describeTransaction)
+                .async(TransactionServiceGrpc.getAbortTransactionMethod(), this::abortTransaction)
+                .async(TransactionServiceGrpc.getDeleteTransactionalIdMethod(), this::deleteTransactionalId)
+                .build();
     }
 
     private Optional<Problem> unsupported() {
@@ -79,101 +84,78 @@ public final class TransactionApi extends TransactionTranslation {
                 : Optional.of(TransactionProblems.unsupported("transactions", Feature.TRANSACTIONS, level));
     }
 
-    private static <A> CompletableFuture<A> refused(Problem problem) {
-        return CompletableFuture.failedFuture(new RelayException(problem));
-    }
-
-    @Override
-    <M, A> CompletableFuture<A> call(CoordinatorCall<M, A, TransactionRequest, TransactionReply> call, M request) {
+    private <M, A> CompletableFuture<A> call(
+            CoordinatorCall<M, A, TransactionRequest, TransactionReply> call, M request) {
         return unsupported()
-                .<CompletableFuture<A>>map(TransactionApi::refused)
-                .orElseGet(() -> calls.callFromHere(call, request, waitMillis(WAIT_MILLIS_DEFAULT)));
+                .<CompletableFuture<A>>map(ProblemException::failed)
+                .orElseGet(() -> calls.callFromHere(call, request, ServiceBuilder.waitMillis(WAIT_MILLIS_DEFAULT)));
     }
 
     /// It may be sent more than once on its way, and must not take over from itself.
-    @Override
-    public void initTransactions(InitTransactionsRequest request, StreamObserver<InitTransactionsResponse> response) {
+    private CompletableFuture<InitTransactionsResponse> initTransactions(InitTransactionsRequest request) {
         var named = request.hasRequestId()
                 ? request
                 : request.toBuilder()
                         .setRequestId(Uuids.bytes(UUID.randomUUID()))
                         .build();
-        super.initTransactions(named, response);
+        return call(TransactionRpcs.INIT, named);
     }
 
-    @Override
-    public void listTransactions(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> response) {
-        tell(listing.everywhere(request, CallRights.current()), response);
+    public CompletableFuture<ListTransactionsResponse> listTransactions(ListTransactionsRequest request) {
+        return listing.everywhere(request, CallRights.current());
     }
 
-    @Override
-    public void describeTransaction(
-            DescribeTransactionRequest request, StreamObserver<DescribeTransactionResponse> response) {
+    public CompletableFuture<DescribeTransactionResponse> describeTransaction(DescribeTransactionRequest request) {
         var rights = CallRights.current();
-        tell(
-                call(TransactionRpcs.DESCRIBE, request)
-                        .thenApply(found -> rights.seeAll()
-                                ? found
-                                : found.toBuilder()
-                                        .clearPartitions()
-                                        .addAllPartitions(found.getPartitionsList().stream()
-                                                .filter(topic -> rights.seesTopic(topic.getTopic()))
-                                                .toList())
-                                        .build()),
-                response);
+        return call(TransactionRpcs.DESCRIBE, request)
+                .thenApply(found -> rights.seeAll()
+                        ? found
+                        : found.toBuilder()
+                                .clearPartitions()
+                                .addAllPartitions(found.getPartitionsList().stream()
+                                        .filter(topic -> rights.seesTopic(topic.getTopic()))
+                                        .toList())
+                                .build());
     }
 
-    @Override
-    public void abortTransaction(AbortTransactionRequest request, StreamObserver<AbortTransactionResponse> response) {
+    private CompletableFuture<AbortTransactionResponse> abortTransaction(AbortTransactionRequest request) {
         if (request.getTopic().isEmpty() && !request.hasPartition() && !request.hasProducerId()) {
-            super.abortTransaction(request, response);
-            return;
+            return call(TransactionRpcs.ABORT, request);
         }
-        var aborted = unsupported()
-                .<CompletableFuture<Void>>map(TransactionApi::refused)
-                .orElseGet(() -> lostMarkers.abort(request, CallRights.current()));
-        tell(aborted.thenApply(_ -> AbortTransactionResponse.getDefaultInstance()), response);
+        ProblemException.throwIfPresent(unsupported());
+        return lostMarkers
+                .abort(request, CallRights.current())
+                .thenApply(_ -> AbortTransactionResponse.getDefaultInstance());
     }
 
     /// A coordinator of an older version does not know the call.
-    @Override
-    public void deleteTransactionalId(
-            DeleteTransactionalIdRequest request, StreamObserver<DeleteTransactionalIdResponse> response) {
+    private CompletableFuture<DeleteTransactionalIdResponse> deleteTransactionalId(
+            DeleteTransactionalIdRequest request) {
         var level = topics.image().featureLevel();
-        if (Feature.TRANSACTIONAL_ID_DELETION.isIn(level)) {
-            super.deleteTransactionalId(request, response);
-        } else {
-            tell(
-                    refused(TransactionProblems.unsupported(
-                            "deletions of transactional ids", Feature.TRANSACTIONAL_ID_DELETION, level)),
-                    response);
+        if (!Feature.TRANSACTIONAL_ID_DELETION.isIn(level)) {
+            throw new ProblemException(TransactionProblems.unsupported(
+                    "deletions of transactional ids", Feature.TRANSACTIONAL_ID_DELETION, level));
         }
+        return call(TransactionRpcs.DELETE, request);
     }
 
-    @Override
-    public void write(WriteRequest request, StreamObserver<WriteResponse> response) {
-        var problem = unsupported();
+    private CompletableFuture<WriteResponse> write(WriteRequest request) {
+        ProblemException.throwIfPresent(unsupported());
         var client = Optional.of(RequestOrigin.current().client());
-        if (problem.isEmpty()) {
-            problem = full(memory.tryAcquire(client, request.getSerializedSize()));
-        }
-        if (problem.isPresent()) {
-            tell(refused(problem.get()), response);
-            return;
-        }
+        ProblemException.throwIfPresent(full(memory.tryAcquire(client, request.getSerializedSize())));
         var begun = new Release(client, request.getSerializedSize());
-        TopicLookup.then(topics.onceKnown(WritePlans.names(request)), response, () -> write(request, begun, response));
+        return topics.onceKnown(WritePlans.names(request), () -> write(request, begun));
     }
 
-    private void write(WriteRequest request, Runnable begun, StreamObserver<WriteResponse> response) {
-        switch (read(request, begun)) {
+    private CompletableFuture<WriteResponse> write(WriteRequest request, Runnable begun) {
+        return switch (read(request, begun)) {
             case WritePlans.Read.Wrong(var problem) -> {
                 begun.run();
-                tell(refused(problem), response);
+                yield ProblemException.failed(problem);
             }
             case WritePlans.Read.Plan(var plan) ->
-                tell(writes.write(plan.within(waitMillis(plan.timeoutMillis())), begun), response);
-        }
+                writes.write(plan.within(ServiceBuilder.waitMillis(plan.timeoutMillis())), begun);
+        };
     }
 
     /// After a fault nobody else would give the memory back.

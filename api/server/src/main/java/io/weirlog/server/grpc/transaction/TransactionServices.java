@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.transaction;
 
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.coordinator.transaction.TransactionConfig;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
@@ -24,6 +25,7 @@ import io.weirlog.server.transaction.MarkerWriter;
 import io.weirlog.server.transaction.RelayedMarkers;
 import io.weirlog.server.transaction.TransactionKind;
 import io.weirlog.server.transaction.TransactionsTopic;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -117,8 +119,8 @@ public final class TransactionServices implements AutoCloseable {
     }
 
     /// For other brokers.
-    public TransactionCoordinatorApi coordinatorApi() {
-        return new TransactionCoordinatorApi(calls, listing, markers, lostMarkerCalls);
+    public List<ServerServiceDefinition> relayedDefinitions() {
+        return new TransactionCoordinatorApi(calls, listing, markers, lostMarkerCalls).definitions();
     }
 
     @Override

@@ -15,7 +15,7 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.server.group.GroupProblems;
 import io.weirlog.server.grpc.group.GroupPort;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -123,12 +123,12 @@ class GroupMembershipTest {
         /// Has fenced the member when its newest heartbeat comes.
         void fence() {
             var problem = Problem.newBuilder().setReason(ErrorReason.ERROR_REASON_UNKNOWN_MEMBER);
-            heartbeats.removeLast().answer().completeExceptionally(new RelayException(problem.build()));
+            heartbeats.removeLast().answer().completeExceptionally(new ProblemException(problem.build()));
         }
 
         void refuse(GroupReply.Refused refused) {
             var problem = GroupProblems.problem(refused, "readers");
-            heartbeats.removeLast().answer().completeExceptionally(new RelayException(problem));
+            heartbeats.removeLast().answer().completeExceptionally(new ProblemException(problem));
         }
 
         /// Moves, or is not heard in time.
@@ -136,7 +136,7 @@ class GroupMembershipTest {
             var problem = Problem.newBuilder()
                     .setCode(Status.Code.UNAVAILABLE.value())
                     .setReason(ErrorReason.ERROR_REASON_NOT_COORDINATOR);
-            heartbeats.removeLast().answer().completeExceptionally(new RelayException(problem.build()));
+            heartbeats.removeLast().answer().completeExceptionally(new ProblemException(problem.build()));
         }
 
         /// Has committed the same offset for each partition asked for.

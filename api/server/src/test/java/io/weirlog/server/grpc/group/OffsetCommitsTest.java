@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.CommitResult;
@@ -76,7 +76,7 @@ class OffsetCommitsTest {
                     ? CompletableFuture.completedFuture(CommitOffsetsResponse.newBuilder()
                             .setCoordinator(COORDINATOR)
                             .build())
-                    : CompletableFuture.failedFuture(new RelayException(STRANGER));
+                    : ProblemException.failed(STRANGER);
         }
     }
 
@@ -181,7 +181,7 @@ class OffsetCommitsTest {
         var failure = assertThrows(ExecutionException.class, () -> failing.get(20, TimeUnit.SECONDS));
         assertEquals(
                 STRANGER,
-                assertInstanceOf(RelayException.class, failure.getCause()).problem());
+                assertInstanceOf(ProblemException.class, failure.getCause()).problem());
         assertEquals(List.of(), stored);
     }
 

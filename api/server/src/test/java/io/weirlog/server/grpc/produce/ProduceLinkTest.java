@@ -28,8 +28,8 @@ import io.weirlog.server.partition.MemoryShare;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.AppendOutcome;
@@ -186,7 +186,7 @@ class ProduceLinkTest {
             assertTrue(System.nanoTime() - begun < 6 * SECOND_NANOS, "another way can still be tried");
             var fetch = relay.ask(RelayedRpc.FETCH, LEADER, methods.fetch(), FetchRequest.getDefaultInstance(), 200);
             var failure = assertThrows(ExecutionException.class, () -> fetch.get(5, TimeUnit.SECONDS));
-            var relayed = assertInstanceOf(RelayException.class, failure.getCause());
+            var relayed = assertInstanceOf(ProblemException.class, failure.getCause());
             assertEquals(ErrorReason.ERROR_REASON_NO_LEADER, relayed.problem().getReason());
         }
     }

@@ -21,8 +21,8 @@ import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.server.transaction.MarkerWriter;
 import io.weirlog.server.transaction.SomeConfigs;
@@ -136,7 +136,7 @@ class AtomicWritesTest {
 
     private Problem refusal(WriteRequest.Builder request) {
         var failure = assertThrows(ExecutionException.class, () -> write(request));
-        return assertInstanceOf(RelayException.class, failure.getCause()).problem();
+        return assertInstanceOf(ProblemException.class, failure.getCause()).problem();
     }
 
     private Outcome ended() {

@@ -22,7 +22,7 @@ import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.server.transaction.MarkerWriter;
 import io.weirlog.server.transaction.PartitionMarker;
@@ -112,7 +112,8 @@ class LostMarkersTest {
 
     private static ErrorReason refusal(CompletableFuture<?> answer) {
         var failure = assertThrows(CompletionException.class, answer::join);
-        var problem = assertInstanceOf(RelayException.class, failure.getCause()).problem();
+        var problem =
+                assertInstanceOf(ProblemException.class, failure.getCause()).problem();
         return problem.getReason();
     }
 

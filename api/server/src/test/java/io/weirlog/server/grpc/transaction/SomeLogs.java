@@ -1,6 +1,6 @@
 package io.weirlog.server.grpc.transaction;
 
-import io.weirlog.server.relay.RelayException;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.AppendResult;
@@ -32,7 +32,7 @@ final class SomeLogs implements AtomicWrites.Logs {
         appends.add(request);
         var problem = problems.poll();
         if (problem != null) {
-            return CompletableFuture.failedFuture(new RelayException(problem));
+            return ProblemException.failed(problem);
         }
         return CompletableFuture.completedFuture(AppendResponse.newBuilder()
                 .addResults(AppendResult.newBuilder()
