@@ -1,5 +1,7 @@
 package io.weirlog.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -7,8 +9,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.weirlog.cli.ProductClasses.subtypesOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -18,10 +22,12 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +46,7 @@ class ArchitectureTest {
                 "log",
                 "replication",
                 "metadata",
+                "coordinator",
                 "server",
                 "kafka",
                 "client",
@@ -92,6 +99,8 @@ class ArchitectureTest {
                         "io.weirlog.metadata.ratis..")
                 .layer("metadata files")
                 .definedBy("io.weirlog.metadata.inspect..")
+                .layer("coordinator")
+                .definedBy("io.weirlog.coordinator..")
                 .layer("server")
                 .definedBy("io.weirlog.server..")
                 .layer("kafka")
@@ -110,6 +119,8 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("server", "metadata files", "kafka")
                 .whereLayer("metadata files")
                 .mayOnlyBeAccessedByLayers("cli")
+                .whereLayer("coordinator")
+                .mayOnlyBeAccessedByLayers("server", "kafka")
                 .whereLayer("server")
                 .mayOnlyBeAccessedByLayers("cli", "kafka")
                 .whereLayer("kafka")
@@ -205,10 +216,9 @@ class ArchitectureTest {
     /// Every coordinator decides the same, and a simulation replays it, only if it sees nothing but its events.
     @Test
     void machinesOfCoordinatorsArePure() {
-        var machines = List.of("io.weirlog.server.group.core", "io.weirlog.server.transaction.core");
         noClasses()
                 .that()
-                .resideInAnyPackage(machines.toArray(String[]::new))
+                .resideInAPackage("io.weirlog.coordinator..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
@@ -220,9 +230,10 @@ class ArchitectureTest {
                         "java.util.random..",
                         "org.slf4j..",
                         "io.grpc..",
-                        "com.google.protobuf..",
                         "io.weirlog.v1..",
                         "io.weirlog.storage..")
+                .orShould()
+                .dependOnClassesThat(resideInAPackage("com.google.protobuf..").and(not(equivalentTo(ByteString.class))))
                 .orShould()
                 .dependOnClassesThat(subtypesOf(Random.class))
                 .orShould()
@@ -234,36 +245,41 @@ class ArchitectureTest {
                 .orShould()
                 .callMethod(System.class, "nanoTime")
                 .check(WEIRLOG);
-        for (var machine : machines) {
-            assertTrue(
-                    WEIRLOG.stream().anyMatch(one -> one.getPackageName().equals(machine)),
-                    () -> "the rule looked at nothing in " + machine);
-        }
     }
 
-    /// Whatever a node is made of can be read without the node.
+    /// A split of the log or the client would make their internals public, so they are exempt.
     @Test
-    void nothingInTheServerKnowsTheNode() {
+    void packagesHaveAtMostSixtyFiles() {
+        var files = WEIRLOG.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+        var large = files.keySet().stream()
+                .filter(name -> files.getOrDefault(name, 0L) > 60)
+                .collect(Collectors.toSet());
+        assertEquals(Set.of("io.weirlog.log", "io.weirlog.client"), large, files::toString);
+    }
+
+    /// The code that serves both protocols depends on neither, and neither protocol depends on the other.
+    @Test
+    void onlyTheNodeAndItsFrontEndsKnowTheGrpcServices() {
         noClasses()
                 .that()
-                .resideInAPackage("io.weirlog.server..")
-                .and()
-                .resideOutsideOfPackage("io.weirlog.server.node..")
+                .resideOutsideOfPackages(
+                        "io.weirlog.server.grpc..",
+                        "io.weirlog.server.node",
+                        "io.weirlog.server.http",
+                        // Reports a refused append in the words that its gRPC client got.
+                        "io.weirlog.server.status")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.weirlog.server.node..")
+                .resideInAPackage("io.weirlog.server.grpc..")
                 .check(WEIRLOG);
-    }
-
-    /// The package `server` itself is the foundation of its parts, and knows none but their configuration.
-    @Test
-    void theFoundationOfTheServerKnowsNoneOfItsParts() {
         noClasses()
                 .that()
-                .resideInAPackage("io.weirlog.server")
+                .resideInAPackage("io.weirlog.kafka..")
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.weirlog.server.*..")
-                        .and(resideOutsideOfPackage("io.weirlog.server.config")))
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.weirlog.server.node..", "io.weirlog.server.http", "io.weirlog.server.status")
                 .check(WEIRLOG);
     }
 

@@ -3,8 +3,7 @@ package io.weirlog.server;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/// How much may be logged: so many lines in a period, and with the first one after that how many were left out. Where
-/// everything is slow, telling of it must not make it slower.
+/// Limits log lines per period and counts the suppressed ones, so that logging cannot slow an overloaded node further.
 public final class LogRateLimiter {
     private final int linesMax;
     private final long periodNanos;

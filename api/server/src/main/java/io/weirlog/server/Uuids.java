@@ -6,7 +6,7 @@ import io.weirlog.common.TopicPartition;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Ids of 16 bytes, most significant first, as messages and records carry them.
+/// Converts ids to and from the 16 big-endian bytes that messages and records carry.
 public final class Uuids {
     private Uuids() {}
 

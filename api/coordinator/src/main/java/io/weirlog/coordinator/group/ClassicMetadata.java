@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What a member of a classic group said of itself.
+/// The details that a member of a classic group reported when it joined.
 ///
-/// @param clientId for people who look at the group; may be empty
-/// @param clientHost for people who look at the group; may be empty
-/// @param sessionMillis after which it is removed if it is silent
-/// @param rebalanceMillis how long the others wait for it to join again
-/// @param protocolType what the group is for: `consumer`, `connect` …; all members have the same
-/// @param protocols the ways of assigning that it knows, the one that it likes best first
-/// @param topics that it reads, where whoever asks for it can tell that from the metadata; else empty
+/// @param clientId for descriptions of the group; may be empty
+/// @param clientHost for descriptions of the group; may be empty
+/// @param sessionMillis the silence after which the member is removed
+/// @param rebalanceMillis how long the others wait for it to rejoin
+/// @param protocolType such as `consumer` or `connect`; the same for all members
+/// @param protocols the assignment protocols that it supports, the preferred one first
+/// @param topics its subscription, if the caller can decode it from the protocols; otherwise empty
 public record ClassicMetadata(
         Optional<InstanceId> instance,
         String clientId,

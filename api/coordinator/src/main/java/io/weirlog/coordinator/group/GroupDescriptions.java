@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Says what a group is like, and why it is not at rest.
+/// Describes a group, and why it is not stable.
 final class GroupDescriptions {
     /// An explanation names so many members, and so many partitions of each.
     private static final int NAMED_MAX = 5;

@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.group;
 
-/// Why a request was refused.
+/// The reason why a group refused a request.
 public enum GroupError {
     /// The group has no such member.
     UNKNOWN_MEMBER,

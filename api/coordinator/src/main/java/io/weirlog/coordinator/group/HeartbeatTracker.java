@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Who of the members is still there, what they are told, and who waits for news.
+/// Tracks the sessions of members, answers their heartbeats, and holds the heartbeats that wait for a change.
 final class HeartbeatTracker {
     private final GroupConfig config;
     private final GroupStore store;

@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.group;
 
-/// The last transaction of a producer that has ended here: what belongs to it, or to an earlier one, comes too late.
+/// A producer's last transaction that ended here. Requests of this or an earlier transaction are too late.
 ///
-/// @param transaction which of the producer's transactions it was
+/// @param transaction its number among the producer's transactions
 public record LastTransaction(int transaction, long endMillis) {}

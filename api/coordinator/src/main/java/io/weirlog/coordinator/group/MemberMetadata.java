@@ -2,10 +2,7 @@ package io.weirlog.coordinator.group;
 
 import java.util.Optional;
 
-/// What a member said of itself.
-///
-/// @param clientId for people who look at the group; may be empty
-/// @param rack for people who look at the group; may be empty
+/// The details that a member reported when it joined. They only serve descriptions of the group, and may be empty.
 public record MemberMetadata(
         Optional<InstanceId> instance,
         String clientId,

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// Removes offsets that nobody has needed for long, offsets of topics that are gone, and groups that have nothing left.
+/// Removes unused offsets, offsets of deleted topics, and empty groups.
 ///
-/// Time here is the wall clock's, since it goes on while no coordinator runs. When that clock steps, or a
-/// coordinator has just begun, nothing expires for a while.
+/// It uses the wall clock, which also advances while no coordinator runs. Nothing expires for a while after that clock
+/// steps or the coordinator starts.
 final class OffsetExpiry {
     private final GroupConfig config;
     private final GroupStore store;

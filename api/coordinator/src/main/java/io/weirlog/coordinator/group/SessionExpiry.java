@@ -1,10 +1,9 @@
 package io.weirlog.coordinator.group;
 
-/// Judges whether a member's time is over.
+/// Decides when a member's session has expired.
 ///
-/// After a pause of its process, a coordinator has still to read the heartbeats that came meanwhile. So it looks
-/// for a member some time before it may fence it, and if that look or the fencing comes late, it waits as long
-/// again.
+/// After a pause of its process, a coordinator may still have unread heartbeats. So it checks a member some time before
+/// it may fence it. If that check or the fencing runs late, it waits the same time again.
 final class SessionExpiry {
     /// The time between the look and the fencing is this part of a session.
     private static final int LOOKS_PER_SESSION = 4;

@@ -1,6 +1,7 @@
-/// Consumer groups: a pure state machine over the records of one partition of `__offsets`. Nothing in here reads a
-/// clock, a file, a random number or another thread: time, random ids and topics come in with the events, so the same
-/// code runs behind a broker, in a replay and, thousands of times faster, in a simulation.
+/// The state machine for the consumer groups of one partition of `__offsets`. Begin with [GroupMachine].
+///
+/// [Membership] and [Rebalance] serve groups whose coordinator assigns. The `Classic` classes serve groups whose
+/// members assign. [Offsets] stores commits, and [GroupStore] holds the state that the records produce.
 @NullMarked
 package io.weirlog.coordinator.group;
 

@@ -2,7 +2,7 @@ package io.weirlog.coordinator.transaction;
 
 import java.util.OptionalLong;
 
-/// Says what transactional ids are at.
+/// Describes the state of transactional ids.
 final class IdDescriptions {
     private final TransactionStore store;
 

@@ -4,10 +4,10 @@ import io.weirlog.coordinator.Moment;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// Removes transactional ids that nobody has used for long.
+/// Removes unused transactional ids.
 ///
-/// Time here is the wall clock's, since it goes on while no coordinator runs. When that clock steps, or that of
-/// another broker counts, nothing expires for an hour: a wrong clock that is mended meanwhile does no harm.
+/// It uses the wall clock, which also advances while no coordinator runs. Nothing expires for an hour after that clock
+/// steps or another broker takes over, so a wrong clock that is corrected meanwhile does no harm.
 final class IdExpiry {
     private static final long CALM_MILLIS = 3_600_000;
     private static final long CLOCK_STEP_MILLIS = 60_000;

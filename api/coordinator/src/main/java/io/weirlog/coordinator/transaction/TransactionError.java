@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.transaction;
 
-/// Why a request was refused.
+/// The reason why the transaction coordinator refused a request.
 public enum TransactionError {
     /// Nothing is known of the transactional id: it was never initialised, or not used for long.
     UNKNOWN_ID,

@@ -5,7 +5,7 @@ import io.weirlog.coordinator.transaction.TransactionReply.Refused;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.Optional;
 
-/// What the machine says when it refuses something.
+/// Builds the machine's refusals with their messages.
 final class TransactionRefusals {
     private TransactionRefusals() {}
 

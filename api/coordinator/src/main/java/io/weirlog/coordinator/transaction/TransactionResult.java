@@ -3,7 +3,7 @@ package io.weirlog.coordinator.transaction;
 import io.weirlog.coordinator.Decision;
 import java.util.List;
 
-/// What an event led to; see [Decision], which holds for these records and replies as well.
+/// The records and replies that an event produced. The rules of [Decision] apply to them.
 public record TransactionResult(List<List<TransactionRecord>> parts, List<Decision.Reply<TransactionReply>> replies) {
     public TransactionResult {
         parts = List.copyOf(parts);

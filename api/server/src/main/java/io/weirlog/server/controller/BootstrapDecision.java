@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Decides how a controller without any metadata begins. Its configuration names it among those who form the
-/// quorum, but that may have happened long ago: the quorum may be there already, with this node or without it.
+/// Decides how a controller without metadata starts. Its configuration lists it as a founder of the quorum, but the
+/// quorum may exist already, with or without this node.
 ///
 /// ```
 /// every other founder says that it has no metadata either -> forms the quorum with them

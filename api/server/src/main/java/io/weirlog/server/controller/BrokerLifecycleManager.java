@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This broker's word to the active controller that it lives, and the controller's word what it may do.
+/// Sends this broker's heartbeats to the active controller, and follows the controller's answers through these states:
 ///
 /// ```
 /// registered, fenced --SERVE: caught up--> in service --DRAIN: leaderships moved--> may stop --STOP--> fenced

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells when this node's metadata include everything that anybody was told of: asks the active controller how far
-/// the metadata are, and waits until the feed has come there.
+/// Waits until this node's metadata include every acknowledged change: it asks the active controller for its index, and
+/// waits for the feed to reach it.
 ///
-/// Those who come while a question is under way share the next one: its answer may be older than what they were
-/// told. Thread-safe.
+/// Callers that arrive while a request is in flight share the next one, because the current answer may be too old for
+/// them. Thread-safe.
 public final class MetadataBarrier {
     private static final Duration CALL_MAX = Duration.ofSeconds(2);
     private static final Duration FEED_MAX = Duration.ofSeconds(1);

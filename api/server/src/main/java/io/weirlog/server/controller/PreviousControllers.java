@@ -2,7 +2,7 @@ package io.weirlog.server.controller;
 
 import java.util.OptionalLong;
 
-/// What a controller knows of those that were active before it: whether brokers had the time to find them.
+/// Remembers the earlier active controllers, to decide whether brokers had time to find them.
 final class PreviousControllers {
     private final long sessionMillis;
     private long sinceMillis;

@@ -7,7 +7,7 @@ import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.ReplyCodec;
 
-/// What became of a proposal, as nodes tell each other.
+/// Converts the results of proposals to and from messages between nodes.
 final class ProposalMessages {
     private ProposalMessages() {}
 

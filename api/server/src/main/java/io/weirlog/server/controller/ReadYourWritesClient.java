@@ -13,10 +13,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
-/// Answers once this node's own image shows what was proposed: whoever asks this node next reads its own write.
+/// Completes a proposal once this node's image contains it, so the caller's next request here reads its own write.
 ///
-/// What the cluster's feature level does not have yet is refused here ([FeatureGate]): the active controller may
-/// run a version that does not know it either.
+/// It refuses commands above the cluster's feature level ([FeatureGate]), which the active controller may not know.
 public final class ReadYourWritesClient implements MetadataClient {
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 

@@ -1,5 +1,6 @@
-/// What nodes say to each other: proposals to the active controller, the brokers' lives, the metadata as they change.
-/// Only the transport is here; what is decided is decided in `io.weirlog.metadata`.
+/// The traffic between nodes and the active controller: proposals ([ProposalRouter]), heartbeats
+/// ([BrokerLifecycleManager]) and the metadata feed ([RemoteFeed]). Begin with [ControllerApi], which serves all three.
+/// The decisions are made in `io.weirlog.metadata`.
 @NullMarked
 package io.weirlog.server.controller;
 

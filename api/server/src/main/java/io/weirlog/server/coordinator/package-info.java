@@ -1,8 +1,7 @@
-/// The runtime around a pure machine that keeps its state in a compacted internal topic. The leader of each partition
-/// of that topic coordinates what lies there.
+/// The runtime for the machines of `io.weirlog.coordinator`, which keep their state in a compacted internal topic.
 ///
-/// A new kind of coordinators is a [CoordinatorKind] with its [CoordinatorMachine]. [Coordinators] runs one machine for
-/// each partition that this broker leads, and `CoordinatorCalls` brings requests to it from any broker.
+/// Begin with [Coordinators], which runs one machine for each partition that this broker leads. A new kind of
+/// coordinator is a [CoordinatorKind] with its [CoordinatorMachine].
 @NullMarked
 package io.weirlog.server.coordinator;
 

@@ -4,11 +4,11 @@ import io.weirlog.v1.FindingKind;
 import java.util.List;
 import java.util.Map;
 
-/// A finding in words.
+/// The text of a finding.
 ///
-/// @param cause empty if nobody knows, or if `what` says it
+/// @param cause empty if it is unknown, or if `what` states it
 /// @param commands for a shell
-/// @param about what it is about, for programs; see `weirlog.v1.Finding.about`
+/// @param about the subject, for programs; see `weirlog.v1.Finding.about`
 public record FindingText(
         FindingKind kind, String what, String cause, String remedy, List<String> commands, Map<String, String> about) {
     public FindingText {

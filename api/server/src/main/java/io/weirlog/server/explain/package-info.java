@@ -1,8 +1,7 @@
-/// Finds out why something does not work as it should. Everybody who tells of causes asks here: health checks,
-/// elections, and whoever asks to have something explained.
+/// Finds the causes of problems, for health checks, elections and `weirlog explain`. Begin with [Explanations].
 ///
-/// The causes are pure functions from a [io.weirlog.server.explain.Snapshot], or from what a coordinator has answered,
-/// to [io.weirlog.server.explain.Finding]s. [io.weirlog.server.explain.Words] puts these into words.
+/// The `Causes` classes are pure functions from a [Snapshot], or from a coordinator's answer, to [Finding]s. [Words]
+/// turns a finding into text.
 @NullMarked
 package io.weirlog.server.explain;
 

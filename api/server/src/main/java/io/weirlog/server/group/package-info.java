@@ -1,4 +1,5 @@
-/// Consumer groups: the bytes of their records, and what clients are told.
+/// Runs the group machines on `__offsets`, for every protocol. Begin with [GroupKind]. [GroupRecordCodec] defines the
+/// stored records, and [LocalGroups] is the entry for protocols whose clients find the coordinator themselves.
 @NullMarked
 package io.weirlog.server.group;
 

@@ -7,7 +7,7 @@ import io.grpc.Status;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 
-/// A call that another thread may end while its service still sends: what is sent after that goes nowhere.
+/// A call that another thread may close while its service still sends. Later messages are dropped.
 public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private boolean ended;
     private volatile boolean fromOutside;

@@ -25,12 +25,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
-/// Holds the requests of clients to their quotas. A request of a client that is beyond one begins later; until then
-/// nothing of it is read, and the network holds back what the client sends. Each answer tells in a trailer how long the
-/// next request will have to wait.
+/// Enforces quotas on gRPC calls. A call of a client over its quota starts later. Until then it is not read, so the
+/// network holds back the client's data. A trailer of each answer says how long the next request will wait.
 ///
-/// Streams begin at once, and keep to the quotas by themselves ([StreamQuota]): one that did not answer would be taken
-/// for broken.
+/// Streams start at once and throttle themselves ([StreamQuota]), because clients take a silent stream for broken.
 public final class QuotaInterceptor implements ServerInterceptor {
     /// Milliseconds.
     static final Metadata.Key<String> TOLD = Metadata.Key.of("weirlog-throttle-ms", Metadata.ASCII_STRING_MARSHALLER);

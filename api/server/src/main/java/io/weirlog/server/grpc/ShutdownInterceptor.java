@@ -9,8 +9,8 @@ import io.weirlog.server.ServerProblems;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Ends the calls of services that know nothing of a node that stops, such as gRPC's own: who watches the health of
-/// a node does so for ever, and the node waits for its calls. Thread-safe.
+/// Ends the calls of gRPC's own services when the node stops. A health watch never ends by itself, and the node waits
+/// for all calls. Thread-safe.
 final class ShutdownInterceptor implements ServerInterceptor, AutoCloseable {
     private final Set<AbortableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;

@@ -17,14 +17,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A call that begins once its client has paid for what it has used.
+/// A call that starts once its client has paid off its quota debt.
 ///
 /// ```
 /// waiting --everything is paid--> begun
 ///    |------the client cancels it, or the node stops--> over
 /// ```
-/// Several calls of a client wait side by side, each for what was owed when it came. What others use later is
-/// paid after its turn.
+/// Several calls of a client wait in parallel, each for the debt that existed when it arrived.
 final class ThrottledCall<Q, R> extends ServerCall.Listener<Q> implements OpenStreams.OpenStream {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottledCall.class);
 

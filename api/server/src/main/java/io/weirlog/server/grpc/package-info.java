@@ -1,3 +1,5 @@
+/// The gRPC port for clients, and the parts that its services share. Begin with [GrpcListener]. The services are in the
+/// packages below; they translate messages and make no decisions.
 @NullMarked
 package io.weirlog.server.grpc;
 

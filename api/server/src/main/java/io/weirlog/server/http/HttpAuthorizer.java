@@ -4,7 +4,7 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
 
-/// Says who may have an answer that comes from no service: services judge by themselves.
+/// Authorizes HTTP requests that no gRPC service answers. The services authorize the others.
 @FunctionalInterface
 public interface HttpAuthorizer {
     /// @param authorization that the request has

@@ -9,14 +9,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Keeps web pages of strangers from topics and records. A browser sends what a page asks for from the machine of
-/// whoever looks at it, where a port may be open that others do not reach. So a page has to come from here:
-/// browsers say in `RequestOrigin` where it is from, at least before it may write.
+/// Keeps foreign web pages away from topics and records. A browser sends a page's requests from the user's machine,
+/// which may reach ports that others cannot. So the `Origin` header, which browsers send at least before a write, must
+/// name this node.
 ///
-/// A stranger may also make a name of its own site stand for this machine's address, so that the browser takes both
-/// for one (DNS rebinding). So calls from this machine have to name it by what no site on the Internet can be
-/// called, or by a name that was configured. Calls from elsewhere may use any: a proxy or a cluster has names that
-/// the node does not know.
+/// A foreign site may also point its own name at this machine (DNS rebinding). So requests from this machine must use a
+/// host name that no Internet site can have, or a configured one. Requests from elsewhere may use any name, because the
+/// node does not know the names of proxies or clusters.
 final class OriginCheck {
     private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|[0-9]+(\\.[0-9]+){3}");
     /// RFC 6761 and 6762, ICANN's resolution 2024.07.29.06, and what Kubernetes calls its services.

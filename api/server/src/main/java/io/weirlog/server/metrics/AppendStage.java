@@ -2,7 +2,7 @@ package io.weirlog.server.metrics;
 
 import java.util.Locale;
 
-/// What an append goes through at its leader; see [AppendTimes].
+/// The stages of an append at its leader; see [AppendTimes].
 enum AppendStage {
     QUEUE,
     APPEND,

@@ -6,8 +6,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.HashMap;
 import java.util.Map;
 
-/// One value for each of something of which there are now more and now fewer. What stays keeps its meter, so that a
-/// scrape of thousands of them costs little more than their text.
+/// A gauge whose set of series changes. Series that stay keep their meters, which makes large scrapes cheap.
 public final class DynamicGauge {
     private final String name;
     private final String description;

@@ -4,7 +4,7 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import java.util.Optional;
 
-/// Measures the requests of one method that come over another protocol than gRPC. See [RequestMonitor#method].
+/// Measures the requests of one method of a protocol other than gRPC. See [RequestMonitor#method].
 public final class MethodMonitor {
     private final String name;
     private final RequestMeters.Method meters;

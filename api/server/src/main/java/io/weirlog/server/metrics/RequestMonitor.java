@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Measures the requests of clients and logs the slow ones, for all protocols.
-/// Costs a few objects for each request, and nothing for each record.
+/// Measures the requests of all protocols and logs the slow ones. It allocates a few objects per request, none per
+/// record.
 public final class RequestMonitor implements AutoCloseable {
     private static final String PRODUCE = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
     /// They take as long as the client has allowed them to wait for records.

@@ -7,14 +7,14 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerServiceGrpc;
 
-/// What the network holds of one call's requests. On the connection's thread.
+/// Counts the memory that the transport holds for one call's requests. Runs on the connection's thread.
 ///
 /// ```
 /// DATA frames ──> arriving ──> complete ──> nobody's, or the service's own account
 ///                 not a whole  until the next message is complete, or the call ends:
 ///                 message yet  the service has it, and nothing counts it there
 /// ```
-/// Appends take memory for themselves as soon as a service has them, so that they are not counted twice.
+/// Appends take their own memory as soon as a service has them, so they are not counted twice.
 public final class InboundRequest extends ServerStreamTracer {
     private static final String PRODUCE = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
     private static final String APPEND = ProducerServiceGrpc.getAppendMethod().getFullMethodName();

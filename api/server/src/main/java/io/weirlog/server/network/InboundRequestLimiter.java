@@ -11,12 +11,10 @@ import io.weirlog.server.request.RequestMemory;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
-/// Bounds what the network holds of requests before a service has them: the memory, over the whole port and for
-/// each address, and the time that one request may take to arrive.
+/// Limits requests that no service has received yet: their memory, per port and per address, and their time to arrive.
 ///
-/// gRPC collects a message up to its largest size, and takes a window more from each stream that is not read at the
-/// moment. Interceptors see nothing of either. A port is bounded by two parts of one object: its connections are
-/// watched from their beginning ([#watch]), and its server makes a tracer of each call ([#newServerStreamTracer]).
+/// gRPC buffers a whole message, plus one window for each stream that is not being read. Interceptors see neither. So a
+/// port registers this object twice: for its connections ([#watch]) and its calls ([#newServerStreamTracer]).
 /// Thread-safe.
 public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
     /// At 8 MiB, the largest request by default, a link of half a megabit per second is fast enough.

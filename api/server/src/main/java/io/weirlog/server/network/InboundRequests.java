@@ -30,10 +30,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The requests that are arriving on one connection. Sees each frame before gRPC does, on the connection's thread.
+/// Tracks the incoming requests of one connection. It sees each frame before gRPC does, on the connection's thread.
 ///
-/// A call that has to end is told why, in the form that gRPC gives to errors, and then reset: the client may be
-/// sending still.
+/// A call that exceeds a limit gets a gRPC error and then a reset, because the client may still be sending.
 final class InboundRequests extends Http2FrameListenerDecorator {
     /// So much of each connection counts for nothing: most requests are smaller, and need no shared counter.
     private static final int FREE_BYTES = 4 * 1024;

@@ -21,12 +21,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes messages of what clients send. What cannot be read is refused with a reason: gRPC would say no more than
-/// that something failed, and log each of them.
+/// Parses requests, and refuses unreadable ones with a reason. gRPC itself would return a generic error and log it.
 ///
-/// Refused are also requests that would become far larger as objects than they are on the wire: an empty message
-/// within another takes two bytes there, and thirty times as much in the heap. Large requests are looked through
-/// for that before any object is made of them.
+/// It also refuses requests that would be far larger as objects than on the wire: an empty nested message takes two
+/// bytes there, and thirty times as much on the heap. Large requests are scanned for this before they are parsed.
 public final class RequestDecoder {
     /// Smaller ones cannot do harm.
     private static final int LOOKED_THROUGH_BYTES_MIN = 64 * 1024;

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A new cluster begins at the newest feature level that all its founders know. One that has topics, or has left the
-/// first level, stays where it is: its operators raise the level once they do not want to go back any more.
+/// Starts a new cluster at the newest feature level that all its founders support. A cluster that has topics, or has
+/// left the first level, keeps its level: operators raise it once they need no rollback.
 ///
-/// @param feed of a controller that has made itself known
+/// @param feed of a controller that has registered
 record InitialFeatureLevel(NodeConfig config, MetadataFeed feed, MetadataClient client) {
     private static final Logger LOG = LoggerFactory.getLogger(InitialFeatureLevel.class);
     /// For founders that are still starting. One that comes later finds the level that the others agreed on.

@@ -8,11 +8,11 @@ import io.weirlog.server.controller.RemoteFeed;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// What the rest of a node makes of its member of the quorum.
+/// This node's member of the metadata quorum, as the rest of the node sees it.
 ///
-/// A member whose disk hangs stores no entries and no new term, so it knows neither the newest metadata nor who is
-/// active. The node then acts like one that is no controller: it asks the others who is active, and follows the
-/// metadata from them. So its broker can report the disk, and learns that its partitions are led elsewhere.
+/// A member whose disk hangs stores no entries or terms, so it knows neither the newest metadata nor the active
+/// controller. The node then follows the other controllers like a pure broker. So it can report the disk, and learns
+/// that its partitions have new leaders.
 final class LocalQuorumMember implements AutoCloseable {
     private final MetadataQuorum quorum;
     private final DiskWatch disk;

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the other controllers of `controller.quorum` how this one, which has no metadata, is to begin
-/// ([BootstrapDecision]), and tells them meanwhile that it has none.
+/// Asks the other controllers of `controller.quorum` how this one, which has no metadata, should start
+/// ([BootstrapDecision]). Meanwhile it answers them that it has none.
 final class QuorumBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumBootstrap.class);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(1);

@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sees that the metadata which a broker is about to follow are those of its own quorum. Those of another one do
-/// not know the broker, and by them all its partitions would be strays (M3).
+/// Checks that a broker is about to follow the metadata of its own quorum. Another quorum does not know the broker, and
+/// would make all its partitions strays (M3).
 ///
-/// @param stopping at 0 once the node stops, which ends the waiting
+/// @param stopping reaches 0 when the node stops, which ends the wait
 record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch stopping) {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumIdentityCheck.class);
     private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");

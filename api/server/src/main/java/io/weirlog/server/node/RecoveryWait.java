@@ -8,14 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Waits until a broker that starts has opened its partitions: as long as logs are being opened, and nothing has
-/// happened that ends the broker.
+/// Waits until a starting broker has opened its partitions, as long as recovery makes progress and the broker lives.
 ///
-/// @param recovery how far it is
-/// @param failure completed if the broker cannot go on, as when the thread that owns a partition has died: such a
-///     partition never opens
-/// @param stopping at 0 once the node stops
-/// @param nanos a clock that only goes forward
+/// @param recovery the progress
+/// @param failure completed if the broker cannot go on, for example because a partition's owner thread died
+/// @param stopping reaches 0 when the node stops
+/// @param nanos a monotonic clock
 record RecoveryWait(
         Supplier<Progress> recovery,
         CompletableFuture<Throwable> failure,

@@ -5,7 +5,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What belongs to one owner and is closed with it, in the opposite order of its opening.
+/// The resources of one owner, which close in the reverse order of their opening.
 public final class ResourceStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ResourceStack.class);
 

@@ -11,8 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has a controller added to the quorum that its own configuration names it in: whoever wrote that wants it to
-/// vote.
+/// Asks the quorum to add this controller as a voter, because its own configuration lists it as one.
 record VoterAutoJoin(NodeConfig config, NodeConnections connections) {
     private static final Logger LOG = LoggerFactory.getLogger(VoterAutoJoin.class);
     private static final long ANSWER_SECONDS_MAX = 30;

@@ -1,6 +1,5 @@
-/// A node as a whole: its folder, its controller and its broker, started and stopped in order.
-///
-/// Nothing else in the server knows this package. [io.weirlog.server.node.Node] is the way in.
+/// Starts, wires and stops a node. Begin with [Node], then [NodeMetadata], [NodeBroker] and [BrokerServices]. No other
+/// package of the server depends on this one.
 @NullMarked
 package io.weirlog.server.node;
 

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows the metadata: hosts the partitions that they give to this broker and lets go of those that they take.
+/// Applies metadata changes to this broker: opens the replicas that are assigned to it and drops the others.
 public final class BrokerMetadataPublisher implements MetadataListener {
     private static final long NOTHING_YET = -1;
 

@@ -6,10 +6,8 @@ import io.weirlog.replication.ReplicaManager;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// Whether a partition's leader may say what is final for a client, or the latest: a broker that was paused or cut
-/// off judges by a state that others may have left behind.
-///
-/// Records that are committed, and appends that are acknowledged, need no such question.
+/// Confirms that this broker still leads a partition, before an answer that a client treats as final or latest. A
+/// paused or isolated broker may have stale state. Committed records and acknowledged appends need no check.
 public final class LeadershipCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 

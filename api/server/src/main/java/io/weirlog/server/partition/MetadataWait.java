@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Requests that name what this broker's metadata do not have. Other brokers may know it already, so such a request
-/// is judged once this broker's metadata are as new as the request. Thread-safe.
+/// Delays requests that name a topic or partition unknown to this broker until its metadata are as new as the request.
+/// Other brokers may know the name already. Thread-safe.
 final class MetadataWait implements MetadataListener {
     /// Where no controller tells how new the metadata have to be.
     private static final long WAIT_MILLIS_MAX = 1_000;

@@ -4,7 +4,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import java.util.OptionalLong;
 
-/// What the search for an offset came to.
+/// The result of an offset lookup.
 public sealed interface OffsetResult {
     /// @param timestampMillis of the record, where it was found by its time
     /// @param epoch the one that was found for [OffsetQuery.EndOfEpoch]; else that of the partition's leader

@@ -6,7 +6,7 @@ import io.weirlog.log.AbortedTransaction;
 import io.weirlog.log.LogSlice;
 import java.util.List;
 
-/// What a read of a partition came to.
+/// The result of reading one partition.
 public sealed interface PartitionReadResult {
     /// @param slice whole batches, possibly none; the first may begin before the offset that was asked for. The
     ///     receiver closes it

@@ -3,9 +3,9 @@ package io.weirlog.server.partition;
 import io.weirlog.common.LeaderEpoch;
 import java.util.Optional;
 
-/// What this broker says of a partition as it knows it.
+/// A result from this broker's view of a partition, which may still need a [LeadershipCheck].
 ///
-/// @param in it is true if this broker still leads in that epoch; empty: it is in any case
+/// @param in the epoch in which this broker must still lead for the result to hold; empty if it always holds
 public record ProvisionalResult<T>(T outcome, Optional<LeaderEpoch> in) {
     static <T> ProvisionalResult<T> surely(T outcome) {
         return new ProvisionalResult<>(outcome, Optional.empty());

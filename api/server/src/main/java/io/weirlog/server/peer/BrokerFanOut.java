@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks all brokers in service the same, at the same time.
+/// Sends one request to all brokers in service, in parallel.
 public final class BrokerFanOut {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerFanOut.class);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 
-/// Waits until the other brokers in service know a change of the metadata. Each judges logins by its own copy.
-/// The author of a change does the waiting, so a failed login causes no question to the controllers.
+/// Waits until the other brokers in service have applied a metadata change, because each checks logins against its own
+/// copy. The author of the change waits, so a failed login never has to ask the controllers.
 public final class MetadataPropagation {
     /// A broker that has died delays each change by this much, until it is fenced.
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);

@@ -1,3 +1,5 @@
+/// Connections between nodes. [InternalListener] accepts them, [NodeConnections] opens them, and [NodeIdentity] checks
+/// that a call reached the right node. [BrokerFanOut] asks all brokers at once.
 @NullMarked
 package io.weirlog.server.peer;
 

@@ -1,8 +1,7 @@
-/// Quotas: what each client may use of this broker, and how long it waits once it has used more.
+/// Client quotas. Begin with [Quotas]. [QuotaTable] selects a client's account, and [Rate] keeps one account.
 ///
-/// [Rate] keeps one account, [QuotaTable] says whose account a client uses, and [Quotas] brings both together for the
-/// ports. A client is charged by the broker that it is connected to: only that one can hold it back without keeping its
-/// records in memory.
+/// The broker that a client is connected to charges it, because only that broker can delay it without buffering
+/// records.
 @NullMarked
 package io.weirlog.server.quota;
 

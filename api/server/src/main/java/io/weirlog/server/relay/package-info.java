@@ -1,4 +1,4 @@
-/// The way of a client's request to the broker that can answer it: any broker answers any request.
+/// Forwards a client's request to the broker that can answer it. Begin with [Relay].
 @NullMarked
 package io.weirlog.server.relay;
 

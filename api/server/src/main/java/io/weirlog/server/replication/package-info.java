@@ -1,4 +1,5 @@
-/// The streams between brokers, as gRPC: `weirlog.internal.v1.ReplicationService`, both ends of it.
+/// The transport of replication and repairs between brokers. [ReplicationApi] is the leader's end, [BrokerTransport]
+/// the follower's. The protocol itself is in `io.weirlog.replication`.
 @NullMarked
 package io.weirlog.server.replication;
 

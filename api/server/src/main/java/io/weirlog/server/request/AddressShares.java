@@ -6,11 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What each address holds of something that all share, such as calls, connections or memory: one client that takes
-/// more and more of it must not take what the others need. Of IPv6, addresses count by their [AddressBlock].
-/// Thread-safe.
-///
-/// Whoever is not known by an address, such as a caller within the process, is not counted.
+/// Limits each address's share of a common resource, such as calls, connections or memory, so that one client cannot
+/// starve the others. IPv6 addresses count by [AddressBlock]. Callers without an address, such as those within the
+/// process, are not counted. Thread-safe.
 public final class AddressShares {
     private final long shareMax;
     /// By the block; nothing for one that holds nothing.

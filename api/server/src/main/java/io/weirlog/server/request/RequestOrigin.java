@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Where a call comes from, and for whom it is made. It is in the gRPC context of the call.
+/// The client, connection and trace of a request. A gRPC call carries it in its context.
 public final class RequestOrigin {
     public static final Context.Key<RequestOrigin> KEY = Context.key("weirlog-origin");
 

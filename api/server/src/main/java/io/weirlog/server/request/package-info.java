@@ -1,4 +1,5 @@
-/// What the requests of clients have in common: who asks, memory, records, topics, errors; and how they fare.
+/// The sender of a request and its share of the node, for every protocol. Begin with [ClientIdentity]. [RequestMemory]
+/// and [Throttle] limit what a client may use.
 @NullMarked
 package io.weirlog.server.request;
 

@@ -12,7 +12,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
 
-/// Says for people what is missing.
+/// Builds the errors for missing permissions and failed logins.
 public final class AccessProblems {
     private AccessProblems() {}
 

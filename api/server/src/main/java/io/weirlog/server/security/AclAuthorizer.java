@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Decides by the rules in the metadata. Super users need none.
+/// Authorizes by the rules in the metadata. Super users need no rules.
 public final class AclAuthorizer implements Authorizer {
     /// For callers without an address: rules for everybody's address are for them too, and no others.
     private static final InetAddress NOWHERE = new InetSocketAddress(0).getAddress();

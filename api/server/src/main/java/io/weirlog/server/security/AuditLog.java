@@ -10,8 +10,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The record of who has changed what, and of what was refused: a line of JSON each, by a logger of its own. Contents
-/// of records are never in it, nor passwords or tokens.
+/// Logs changes and refusals as JSON lines, through a logger of its own. It never logs records, passwords or tokens.
 public final class AuditLog {
     static final String LOGGER = "io.weirlog.trail";
 

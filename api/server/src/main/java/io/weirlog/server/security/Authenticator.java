@@ -6,8 +6,8 @@ import io.weirlog.server.request.ClientIdentity.Principal;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Finds out who a client is. Thread-safe; each call is bounded work. Available with every `auth.mode`, so that clients
-/// can log in before a cluster asks for it.
+/// Identifies clients. Thread-safe; each call does bounded work. It exists in every `auth.mode`, so clients can log in
+/// before a cluster requires it.
 public interface Authenticator {
     /// @param expiresAt after which the client has to log in again; empty: the login lasts as long as its connection
     record Login(Principal.User user, Optional<Instant> expiresAt) {}

@@ -8,10 +8,9 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
 
-/// Whether a client may do something. Cheap enough to be asked for each batch. Thread-safe.
+/// Decides whether a client may do something. It is cheap enough to call for each batch. Thread-safe.
 ///
-/// The methods that begin with `allows` count refusals and record them. With `auth.mode=observe` they record them as
-/// well, and return true.
+/// The `allows` methods count and record refusals. With `auth.mode=observe` they record them too, but return true.
 public interface Authorizer {
     /// `auth.mode=off`: everybody may do everything.
     Authorizer OPEN = new Authorizer() {

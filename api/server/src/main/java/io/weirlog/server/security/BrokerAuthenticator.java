@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Logs clients in by what the metadata and the configuration have.
+/// Authenticates clients against the users and tokens in the metadata and the configuration.
 public final class BrokerAuthenticator implements Authenticator {
     /// Who shows the token of `auth.admin.token.file`.
     public static final String ADMIN = "admin";

@@ -8,8 +8,8 @@ import io.weirlog.server.request.ClientIdentity;
 import java.time.Duration;
 import java.util.List;
 
-/// Counts what is refused, and hands it to the trail: the same only once a minute, and not more than the trail can
-/// bear, for whoever is refused may try again as often as it likes.
+/// Counts refusals and writes them to the [AuditLog]. A client may retry without limit, so equal refusals are logged
+/// once a minute, and the total rate is bounded.
 public final class DenialRecorder {
     private static final int LINES_PER_SECOND_MAX = 50;
     private static final int REMEMBERED_MAX = 10_000;

@@ -21,8 +21,8 @@ import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jose4j.lang.JoseException;
 
-/// Tokens of an OpenID provider (JWT, RFC 7519), signed with a private key of its own. One that was verified is
-/// remembered for a moment: it comes with each call.
+/// Verifies the signed tokens of an OpenID provider (JWT, RFC 7519). It caches verified tokens briefly, because each
+/// call repeats its token.
 final class JwtAuthenticator {
     private static final int USER_CHARS_MAX = 1_000;
     private static final int REMEMBERED_MAX = 10_000;

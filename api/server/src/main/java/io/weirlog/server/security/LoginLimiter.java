@@ -3,7 +3,7 @@ package io.weirlog.server.security;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Bounds one kind of costly check, which anybody can ask for, to half of the processors. Thread-safe.
+/// Limits one kind of costly check, which any client can trigger, to half of the processors. Thread-safe.
 final class LoginLimiter {
     private static final int WAITING_MAX = 200;
     private static final long WAIT_SECONDS_MAX = 5;

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// What was used last, up to a number. Thread-safe.
+/// A bounded map that evicts the least recently used entry. Thread-safe.
 final class LruCache<K, V> {
     private static final float LOAD_FACTOR = 0.75f;
 

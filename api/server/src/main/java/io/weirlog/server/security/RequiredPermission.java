@@ -4,7 +4,7 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 
-/// What a client has to have for what it asks.
+/// A permission that a request requires.
 public sealed interface RequiredPermission {
     /// A right to one resource, whether there is one of that name or not.
     record Right(Operation operation, ResourceType type, String name) implements RequiredPermission {}

@@ -1,4 +1,4 @@
-/// Who a client is, what it may do, and the record of both.
+/// Authentication, authorization and the audit log, for every protocol. Begin with [Authenticator] and [Authorizer].
 @NullMarked
 package io.weirlog.server.security;
 

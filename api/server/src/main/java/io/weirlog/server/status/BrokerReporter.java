@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 
-/// What this broker says of itself to whoever asks for the cluster's health, or for the most complete log.
+/// Builds this broker's [BrokerReport], for health checks and for the search for the most complete log.
 public final class BrokerReporter {
     /// More than two logs can differ by, unless leaders change faster than records come.
     private static final int EPOCHS_MAX = 64;

@@ -22,7 +22,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// What this broker measures now, for people who watch the cluster.
+/// Collects this broker's current measurements of disks, clients and traffic.
 public final class LocalObservations {
     private static final int CLIENTS_MAX = 1_000;
 

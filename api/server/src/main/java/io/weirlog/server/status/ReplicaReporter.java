@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// What this broker says of its replicas.
+/// Builds the [ReplicaReport] of each of this broker's replicas.
 public final class ReplicaReporter {
     /// For all partitions together: an owner that hangs must not keep the rest from being told.
     private static final Duration OWNERS_WAIT_MAX = Duration.ofSeconds(1);

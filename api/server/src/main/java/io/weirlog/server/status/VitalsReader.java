@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Reads the meters that alerts are about, so that whoever asks why one fired sees the same numbers.
+/// Reads [Vitals] from the meters that alerts use, so that an explanation shows the same numbers as the alert.
 final class VitalsReader {
     /// With more left than that, and for longer, nobody asks which topics are large.
     private static final double ROOMY = 0.4;

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at the files by and by, takes new certificates into use, and tells how long they last. It compares what the
-/// files hold, not their times: Kubernetes replaces a secret by turning a symbolic link.
+/// Polls the certificate files, loads new certificates, and reports when they expire. It compares contents, not
+/// modification times, because Kubernetes replaces a secret by changing a symbolic link.
 final class CertificateReloader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
     private static final Duration RENEWAL_DUE = Duration.ofDays(7);

@@ -24,14 +24,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// How connections to one port begin: gRPC's own way, but whoever comes with TLS to a plain port, without it to one
-/// that demands it, or with a certificate that is not accepted, is told of in the log. Connections for which the port
-/// has no room stay for a moment at most.
+/// Negotiates the connections of one port as gRPC does, and logs those that fail: TLS on a plain port, plain text on a
+/// TLS port, or a refused certificate. Connections over the port's limit are closed after a moment.
 ///
-/// A client without TLS is also answered, in its own language: an HTTP/2 connection that ends at once with a reason
-/// (RFC 9113, GOAWAY with INADEQUATE_SECURITY). Otherwise it would see a connection that breaks, and nothing else.
+/// A client without TLS gets an HTTP/2 GOAWAY with INADEQUATE_SECURITY (RFC 9113), not just a broken connection.
 ///
-/// gRPC offers no other place to see handshakes that fail than its "internal" classes; they are few lines here.
+/// Only gRPC's "internal" classes expose failed handshakes, so this class uses them in a few lines.
 final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final int TLS_HANDSHAKE_RECORD = 0x16;
     private static final long LINGER_MILLIS = 500;

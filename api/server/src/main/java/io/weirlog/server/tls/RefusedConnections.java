@@ -9,8 +9,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells of connections that were refused: each in the metrics, in the log the first of a peer and then one in a while.
-/// Thread-safe.
+/// Counts refused connections, and logs a peer's first one and then one from time to time. Thread-safe.
 final class RefusedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RefusedConnections.class);
     private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();

@@ -1,4 +1,4 @@
-/// TLS on a node's ports and on its connections to others.
+/// TLS on a node's ports and on its connections to other nodes. Begin with [NodeTls].
 @NullMarked
 package io.weirlog.server.tls;
 

@@ -13,7 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Parts of messages between brokers.
+/// Converts the parts of transaction messages that brokers exchange.
 public final class TransactionMessages {
     private TransactionMessages() {}
 

@@ -1,7 +1,5 @@
-/// Transactions over several partitions and the offsets of groups: their coordinators, which keep a
-/// [io.weirlog.coordinator.transaction.TransactionMachine] for each partition of `__transactions`, the markers that
-/// they
-/// write, and the services for clients.
+/// Runs the transaction machines on `__transactions`, for every protocol. Begin with [TransactionKind]. [MarkerWriter]
+/// delivers markers, and [LocalTransactions] is the entry for protocols whose clients find the coordinator themselves.
 @NullMarked
 package io.weirlog.server.transaction;
 

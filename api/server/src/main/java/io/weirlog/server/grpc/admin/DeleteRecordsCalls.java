@@ -32,7 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Deletes records by request, in the partitions that this broker leads and, through their leaders, in others.
+/// Serves `DeleteRecords` for the partitions that this broker leads, and forwards the others to their leaders.
 public final class DeleteRecordsCalls {
     private static final int PARTITIONS_PER_REQUEST_MAX = 1_000;
     private static final long WAIT_MILLIS_MAX = 30_000;

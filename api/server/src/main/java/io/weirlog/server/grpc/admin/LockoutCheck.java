@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Finds changes of the rules that their author could not take back.
+/// Finds changes of access rules that their author could not undo.
 final class LockoutCheck {
     private LockoutCheck() {}
 

@@ -8,7 +8,7 @@ import io.weirlog.v1.ListClientsResponse;
 import io.weirlog.v1.ListDirectoriesResponse;
 import java.util.concurrent.CompletableFuture;
 
-/// Answers what only the brokers themselves know of their disks and clients.
+/// Serves the calls about disks and connected clients, which only each broker itself knows.
 final class ObservationCalls {
     private final TopicLookup topics;
     private final BrokerObservations brokers;

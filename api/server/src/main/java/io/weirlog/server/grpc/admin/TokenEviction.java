@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Makes room for new tokens. Expired ones stay in the list, where they explain why a program is refused, until their
-/// places are needed: programs that create a token for each run would fill it up.
+/// Removes expired tokens when new ones need their places. Until then they stay listed, which explains why a program is
+/// refused.
 final class TokenEviction {
     /// So many may be created at the same time, by several brokers that revoke the same one.
     private static final int SPARE = 100;

@@ -30,13 +30,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where all calls of clients come in: finds out who makes a call, and lets through what the client has a right to.
+/// Authenticates each call of a client, and authorizes each of its requests.
 ///
 /// ```
 /// headers --> who is it --> each request: its needs, by the method's row in RpcRights --> the service
 ///             (unknown: UNAUTHENTICATED)  (not met: PERMISSION_DENIED)
 /// ```
-/// The services know nothing of it, but for what [CallRights] tells them.
+/// Services see only [CallRights].
 final class AuthInterceptor implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(AuthInterceptor.class);
     private static final RequiredPermission SOMEBODY = new RequiredPermission.Identity();

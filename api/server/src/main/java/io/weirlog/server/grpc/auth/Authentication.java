@@ -4,8 +4,8 @@ import io.weirlog.server.request.RequestOrigin;
 import java.time.Instant;
 import java.util.Optional;
 
-/// How the client of a call was let in.
+/// The result of authenticating a call.
 ///
-/// @param shown by which it has proved who it is, unless its connection does
-/// @param expiresAt from when on that proves nothing any more
+/// @param shown the credentials of the call; empty if its connection identifies the client
+/// @param expiresAt when the proof expires
 record Authentication(RequestOrigin origin, Optional<Credentials> shown, Optional<Instant> expiresAt) {}

@@ -13,8 +13,7 @@ import io.weirlog.wire.Framed;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A call of a client that was let in. Its service gets the requests that the client has a right to; the first other
-/// one ends the call.
+/// An authenticated call. Its service gets the permitted requests; the first forbidden one ends the call.
 final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
     private final AbortableCall<Q, R> call;
     private final CallAuthorizer judge;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The streams of clients that are open. Each ends, with a reason, soon after its client's login has expired or was
-/// withdrawn, or a right that it needs. Thread-safe.
+/// Tracks open streams, and ends one with a reason soon after its login expires or a right that it needs is withdrawn.
+/// Thread-safe.
 final class AuthorizedStreams implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizedStreams.class);
     private static final long LOOK_MILLIS = 1_000;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what happens to a call until there is somebody to be told. That is little: no request comes before it is asked
+/// Buffers the events of a call until its real listener exists. They are few: no request arrives before it is asked
 /// for.
 final class BufferingListener<Q> extends ServerCall.Listener<Q> {
     private final List<Consumer<ServerCall.Listener<Q>>> early = new ArrayList<>();

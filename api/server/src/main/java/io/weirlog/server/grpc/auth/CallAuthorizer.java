@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/// Judges the requests of one call, and remembers what a stream of them needs.
+/// Authorizes the requests of one call, and remembers the permissions that a stream must keep.
 final class CallAuthorizer {
     /// Stands for no rules at all.
     private static final Object UNCHECKED = new Object();

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Pages of a list for a client that may know of some of its items only.
+/// Pages a list for a client that may see only some of its items.
 ///
-/// The token of a page is the name of its last item. A page that would end with a hidden one ends earlier, or goes on
-/// if all of it is hidden: otherwise the tokens would tell all names.
+/// A page token is the name of the page's last item, so a page must not end with a hidden one. Such a page ends
+/// earlier, or continues if all its items are hidden.
 public final class VisiblePages<T> {
     private final CallRights rights;
     private final ResourceType type;

@@ -1,3 +1,5 @@
+/// Access control for gRPC calls. Begin with [AuthInterceptor]. [RpcRights] lists the permissions of each method, and
+/// [AccessControl] wires it all.
 @NullMarked
 package io.weirlog.server.grpc.auth;
 

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Makes records of batches for clients.
+/// Decodes batches into plain records for clients.
 ///
-/// A few kilobytes may unpack to a hundred megabytes, of which an answer has room for one. So batches that take
-/// much memory wait for each other, and nothing of it is kept but what is answered.
+/// A few kilobytes may decompress to a hundred megabytes, while an answer holds one. So large batches take turns, and
+/// only the returned records are kept.
 final class BatchUnpacker {
     private static final int SMALL_BYTES = 1 << 20;
     /// What takes no more than so many times its size is common, and waits for nobody.

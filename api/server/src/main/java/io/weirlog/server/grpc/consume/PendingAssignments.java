@@ -24,18 +24,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Partitions that a member was given and does not read yet.
+/// The partitions that are assigned to a member but not read yet. Used on the stream's sequential executor only.
 ///
 /// ```
 /// given --committed offset, or the stream's start--> found --start committed--> read
 ///   ^                                              |
 ///   +---------- not known now, or refused ---------+
 /// ```
-/// A start such as the log's end is committed before anything is read: whoever has the partition next would look
-/// for it anew, and skip what was written meanwhile. What is taken from the member on the way is forgotten: another
-/// one may read it already.
-///
-/// Used on the stream's sequential executor only.
+/// A start such as the log's end is committed before anything is read. Otherwise the next owner would look it up again
+/// and skip the records written meanwhile. A partition that is revoked on the way is forgotten, because another member
+/// may read it already.
 final class PendingAssignments {
     /// Looked up together: a group may have more partitions than one request may name.
     static final int PARTITIONS_AT_ONCE = 1_000;

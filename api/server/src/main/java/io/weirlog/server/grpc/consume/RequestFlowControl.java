@@ -2,12 +2,11 @@ package io.weirlog.server.grpc.consume;
 
 import io.grpc.stub.ServerCallStreamObserver;
 
-/// Takes a client's requests one after the other, as long as it reads what it is answered. On the stream's
-/// sequential executor.
+/// Stops reading a stream's requests when its client stops reading the answers. Runs on the stream's sequential
+/// executor.
 ///
-/// A client may send commits, or say what it has let go, while records wait for it that it has asked for. So
-/// requests do not stop with the first answer that the transport has no room for, but before these answers become
-/// many.
+/// A client may commit or release partitions while records wait for it. So reading continues after the transport is
+/// full, and stops before many answers pile up.
 final class RequestFlowControl {
     static final int UNREAD_ANSWERS_MAX = 1_000;
 

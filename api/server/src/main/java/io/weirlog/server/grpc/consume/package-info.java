@@ -1,4 +1,4 @@
-/// Reads: fetches, consumer streams and offset lookups.
+/// `ConsumerService`: fetches, offset lookups and consumer streams. Begin with [ConsumerApi], then [ConsumeStream].
 @NullMarked
 package io.weirlog.server.grpc.consume;
 

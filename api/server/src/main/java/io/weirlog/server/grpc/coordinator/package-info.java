@@ -1,3 +1,4 @@
+/// Routes gRPC calls to the coordinator of a group or a transaction, on any broker. Begin with [CoordinatorCalls].
 @NullMarked
 package io.weirlog.server.grpc.coordinator;
 

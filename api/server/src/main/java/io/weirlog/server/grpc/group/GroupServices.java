@@ -43,8 +43,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/// This broker's part in consumer groups: the coordinators of those whose partition of `__offsets` it leads, and
-/// the way to all others.
+/// Wires consumer groups: this broker's coordinators, the routes to all others, and the services in front of them.
 public final class GroupServices implements AutoCloseable {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 

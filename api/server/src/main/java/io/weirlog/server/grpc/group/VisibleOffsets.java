@@ -7,7 +7,7 @@ import io.weirlog.v1.GroupMember;
 import io.weirlog.v1.TopicPartitions;
 import java.util.List;
 
-/// What is told of groups, without the topics that the one who asks may not know of.
+/// Removes the topics that the caller may not see from answers about groups.
 final class VisibleOffsets {
     private VisibleOffsets() {}
 

@@ -25,14 +25,14 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// An append as a client asks for it, whichever call it came through. Nothing in it has been checked.
+/// An append as a client requested it, by `Append` or `Produce`. It has not been validated.
 ///
-/// @param topicId empty if the client does not care
-/// @param timeout the default instance if the client does not say
+/// @param topicId empty if the client gave none
+/// @param timeout the default instance if the client gave none
 /// @param imported whether the batch keeps the offsets that it had in another log
 /// @param transactionalId empty text for none
-/// @param records the plain form, if it came in that
-/// @param batch the encoded form, if it came in that; owned by the order
+/// @param records the plain form, if the client sent that
+/// @param batch the encoded form, if the client sent that; owned by this object
 record ClientAppend(
         String topic,
         ByteString topicId,

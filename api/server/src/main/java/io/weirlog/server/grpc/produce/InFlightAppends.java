@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-/// The appends that are under way over one [ProduceLink], in the order in which they came. In the link's monitor.
+/// The appends in flight on one [ProduceLink], in arrival order. Guarded by the link's monitor.
 final class InFlightAppends {
     /// The leader keeps the deadline itself: so much later it is taken to be silent.
     private static final long DEADLINE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -1,4 +1,5 @@
-/// Appends: from the contract's messages to validated batches in a partition's hands, and the results back.
+/// `ProducerService`: turns requests into batches, appends or forwards them, and returns the results. Begin with
+/// [ProducerApi].
 @NullMarked
 package io.weirlog.server.grpc.produce;
 

@@ -40,10 +40,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Carries out requests that are written as a whole: begins a transaction at the coordinator of the request's
-/// id, writes the records and offsets, and commits. If anything fails, all of it is aborted; if this broker does,
-/// the transaction's timeout sees to that. The coordinator keeps the answer, so that the same request gets it from
-/// any broker.
+/// Runs `Write` requests: begins a transaction at the coordinator of the request's id, writes the records and offsets,
+/// and commits. Any failure aborts it; if this broker dies, the transaction times out. The coordinator stores the
+/// answer, so a repeated request gets it from any broker.
 public final class AtomicWrites {
     /// How long the answer waits until readers see the records.
     private static final long VISIBLE_MILLIS_MAX = 1_000;

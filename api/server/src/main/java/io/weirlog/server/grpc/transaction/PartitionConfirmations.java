@@ -24,10 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the coordinator of a transactional id, wherever it is, on behalf of whoever leads a partition.
+/// Asks a transaction's coordinator, on behalf of a partition's leader, whether the transaction is open.
 ///
-/// A transaction often begins in several partitions of a broker at once. What comes before a question has left goes
-/// along with it: nobody waits for that, and the coordinator appends one record instead of several.
+/// A transaction often begins in several partitions of a broker at once. Partitions that arrive before the request is
+/// sent join it. That adds no delay, and the coordinator appends one record instead of several.
 public final class PartitionConfirmations implements OpenTransactions {
     /// How long a coordinator holds its answer while the markers of the transaction before are on their way.
     private static final int END_MILLIS_MAX = 1_000;

@@ -16,7 +16,7 @@ import io.weirlog.v1.TransactionSummary;
 import java.util.Collection;
 import java.util.List;
 
-/// What transactional ids are at, as clients are told.
+/// Converts the states of transactional ids into the contract's messages.
 final class TransactionResponses {
     private TransactionResponses() {}
 

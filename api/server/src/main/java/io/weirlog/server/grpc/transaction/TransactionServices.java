@@ -30,8 +30,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/// This broker's part in transactions: the coordinators of those whose partition of `__transactions` it leads, the
-/// markers that end them, and the way to all others.
+/// Wires transactions: this broker's coordinators, their marker writer, the routes to other coordinators, and the
+/// services in front of them.
 public final class TransactionServices implements AutoCloseable {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 

@@ -1,3 +1,5 @@
+/// `TransactionService`: transactions, atomic writes and lost markers. Begin with [TransactionApi];
+/// [TransactionServices] wires it.
 @NullMarked
 package io.weirlog.server.grpc.transaction;
 

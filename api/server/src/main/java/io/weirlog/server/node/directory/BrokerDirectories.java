@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All data directories of a broker. One that cannot be used is left out, for a failed disk must not keep the others'
-/// partitions out of service; one that is another's, or of a newer format, keeps the node from starting.
+/// All data directories of a broker. An unusable one is left out, so that a failed disk does not stop the others. One
+/// that belongs to another node or has a newer format keeps the node from starting.
 public final class BrokerDirectories implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerDirectories.class);
 

@@ -14,8 +14,8 @@ import java.util.Properties;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// One of a broker's data directories: locked while the node runs, and of one node of one cluster for good. Its id goes
-/// with it wherever it is mounted.
+/// One data directory of a broker. It is locked while the node runs, and belongs to one node of one cluster for good.
+/// It keeps its id wherever it is mounted.
 ///
 /// ```
 /// data.properties   format.version, directory.id, cluster.id, node.id

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/// The record of a broker's life that ended with all logs flushed and closed: only such a broker is still trusted to
-/// have all that it acknowledged (R10, KIP-966).
+/// Records that a broker stopped with all logs flushed and closed. Only such a broker is trusted to have all that it
+/// acknowledged (R10, KIP-966).
 ///
 /// ```
 /// weirlog-clean-stop 1

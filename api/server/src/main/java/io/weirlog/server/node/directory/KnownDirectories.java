@@ -13,12 +13,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The data directories that the node had at its last start, and the mount point that each was below. By that a
-/// disk that is not mounted is told from a new folder: what is left of it is an empty directory on another disk.
+/// The data directories of the last start, with their mount points. They tell an unmounted disk from a new directory:
+/// an unmounted disk leaves an empty directory on another disk.
 ///
 /// ```
-/// data-directories   in the node's folder, a line for each: the directory's id, its mount point, its path; between
-/// tabs
+/// data-directories   in the node's directory; one line each with id, mount point and path, separated by tabs
 /// ```
 final class KnownDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(KnownDirectories.class);

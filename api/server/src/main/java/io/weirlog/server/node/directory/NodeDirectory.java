@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
 
-/// A node's folder: locked while the node runs, and of one node of one cluster for good.
+/// A node's directory. It is locked while the node runs, and belongs to one node of one cluster for good.
 ///
 /// ```
 /// node.properties   cluster.id, node.id, format.version
@@ -23,8 +23,7 @@ import java.util.UUID;
 /// retention-time    the latest time that retention has trusted
 /// metadata/         the quorum's log and snapshots
 /// ```
-///
-/// Its partitions are here too ([BrokerDirectory]), unless `data.dirs` puts them elsewhere.
+/// It also holds the partitions ([BrokerDirectory]), unless `data.dirs` names other places.
 public final class NodeDirectory implements AutoCloseable {
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "node.properties";

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// Makes the folders that hold everybody's records: for the node's user and group alone, whatever the umask of
-/// whoever starts it. A folder that is there keeps its rights.
+/// Creates directories that only the node's user and group can access, whatever the umask. An existing directory keeps
+/// its permissions.
 final class PrivateDirectory {
     private PrivateDirectory() {}
 
