@@ -1,6 +1,5 @@
 package io.weirlog.log;
 
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
@@ -18,11 +17,11 @@ import java.util.OptionalLong;
 /// | the marker of a clean shutdown, and a log that ends where it says | nothing is scanned |
 /// | anything else | every batch from the segment of the synced offset on is checked, its indexes are made anew |
 /// | damage at or above the synced offset | that is a torn end: cut, durably (L2, L5) |
-/// | damage below the synced offset | [LogOpenFailure.CorruptMiddle]: no batch is touched (L3) |
+/// | damage below the synced or [hinted][LogHints] offset | [LogOpenFailure.CorruptMiddle]: nothing is cut (L3) |
 final class LogRecovery {
     private final LogContext context;
     private final Storage storage;
-    private final Optional<LeaderEpoch> firstEpoch;
+    private final LogHints hints;
     private final List<String> foreignFiles = new ArrayList<>();
     private final List<Long> transactionIndexes = new ArrayList<>();
     private final TransactionChecksums checksums;
@@ -63,11 +62,10 @@ final class LogRecovery {
         }
     }
 
-    /// @param firstEpoch the epoch that begins if the log has to be made
-    LogRecovery(LogContext context, Optional<LeaderEpoch> firstEpoch) {
+    LogRecovery(LogContext context, LogHints hints) {
         this.context = context;
         this.storage = context.storage();
-        this.firstEpoch = firstEpoch;
+        this.hints = hints;
         this.checksums = new TransactionChecksums(context);
         this.snapshots = new ProducerSnapshots(context, List.of());
     }
@@ -82,7 +80,7 @@ final class LogRecovery {
         var newLog = new NewLog(context);
         if (newLog.isToBeMade(names)) {
             return new Recovered(
-                    newLog.make(names, firstEpoch),
+                    newLog.make(names, hints.firstEpoch()),
                     producers(new ProducerTable()),
                     0,
                     false,
@@ -261,7 +259,8 @@ final class LogRecovery {
         UncleanStart.Result scanned;
         ProducerTable table;
         try {
-            scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers).recover();
+            scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers)
+                    .recover(hints.syncedEnd());
             table = producers.finish();
         } finally {
             producers.close();

@@ -70,23 +70,21 @@ public final class PartitionLog implements AutoCloseable {
     public static PartitionLog open(
             Storage storage, Path directory, PartitionIdentity identity, LogConfig config, DelayedTasks later)
             throws IOException {
-        return open(storage, directory, identity, config, later, Optional.empty());
+        return open(storage, directory, identity, config, later, LogHints.NONE);
     }
 
     /// As above.
-    ///
-    /// @param firstEpoch of a log that has to be made: begins as with [#beginEpoch], without further syncs
     public static PartitionLog open(
             Storage storage,
             Path directory,
             PartitionIdentity identity,
             LogConfig config,
             DelayedTasks later,
-            Optional<LeaderEpoch> firstEpoch)
+            LogHints hints)
             throws IOException {
         var context = new LogContext(storage, directory, identity, config, later);
         try {
-            var recovered = new LogRecovery(context, firstEpoch).recover();
+            var recovered = new LogRecovery(context, hints).recover();
             var log = new PartitionLog(context, recovered);
             if (recovered.logStartOffset().isPresent()) {
                 log.truncateFullyAndStartAt(

@@ -50,10 +50,11 @@ final class UncleanStart {
         this.scan = new SegmentScan(context.offsetsMayHaveGaps(), knownEpochs, bases.get(first), epochs, producers);
     }
 
-    Result recover() throws IOException {
+    /// @param hintedEnd see [LogHints#syncedEnd]
+    Result recover(Offset hintedEnd) throws IOException {
         var finished = false;
         try {
-            scanAll();
+            scanAll(hintedEnd.value());
             var segments = new ArrayList<Segment>();
             for (var i = 0; i < good.size(); i++) {
                 var scanned = good.get(i);
@@ -101,7 +102,7 @@ final class UncleanStart {
         }
     }
 
-    private void scanAll() throws IOException {
+    private void scanAll(long hintedEnd) throws IOException {
         for (var i = first; i < bases.size(); i++) {
             var base = bases.get(i);
             var file = context.segmentFile(base, LogFileNames.LOG);
@@ -117,7 +118,10 @@ final class UncleanStart {
             }
             if (outcome.problem().isPresent()) {
                 checkNothingSyncedIsLost(
-                        base, outcome.validBytes(), outcome.problem().get());
+                        syncedEndWith(hintedEnd),
+                        base,
+                        outcome.validBytes(),
+                        outcome.problem().get());
                 cutReason = file.getFileName() + " from byte " + outcome.validBytes() + ": "
                         + outcome.problem().get();
                 cut(
@@ -127,16 +131,27 @@ final class UncleanStart {
                 return;
             }
         }
-        checkNothingSyncedIsLost(bases.getLast(), good.getLast().validBytes(), "the log ends too early");
+        checkNothingSyncedIsLost(syncedEnd, bases.getLast(), good.getLast().validBytes(), "the log ends too early");
     }
 
-    private void checkNothingSyncedIsLost(long base, int position, String problem) throws LogOpenException {
-        if (scan.nextOffset() < syncedEnd) {
+    /// Saves a hint that reaches beyond the damage, because the repair of a [DamagedLog] goes by the file.
+    private long syncedEndWith(long hintedEnd) throws IOException {
+        if (hintedEnd <= Math.max(syncedEnd, scan.nextOffset())) {
+            return syncedEnd;
+        }
+        try (var file = new SyncedOffsetFile(context.storage(), context.directory())) {
+            file.write(hintedEnd);
+        }
+        return hintedEnd;
+    }
+
+    private void checkNothingSyncedIsLost(long end, long base, int position, String problem) throws LogOpenException {
+        if (scan.nextOffset() < end) {
             throw new LogOpenException(new LogOpenFailure.CorruptMiddle(
                     context.segmentFile(base, LogFileNames.LOG),
                     position,
                     new Offset(scan.nextOffset()),
-                    new Offset(syncedEnd),
+                    new Offset(end),
                     problem));
         }
     }

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +115,28 @@ class LogRepairTest {
                     assertArrayEquals(sound.content(FIRST), recovered.content(FIRST), "step " + step);
                 }
             }
+        }
+    }
+
+    @Test
+    void damageBelowTheHintedOffsetIsRepairedAndNotCut() throws IOException {
+        var sound = FaultyStorage.ofOneThread(1);
+        var disk = FaultyStorage.ofOneThread(2);
+        try (var source = written(sound)) {
+            written(disk).close();
+            CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+            try (var lagging = new SyncedOffsetFile(disk, CrashRun.DIRECTORY)) {
+                lagging.lowerTo(2);
+            }
+            disk.flipBit(FIRST, source.sizeBytes() * Byte.SIZE / 2 - 1);
+
+            var hints = new LogHints(Optional.empty(), source.logEndOffset());
+            assertThrows(
+                    LogOpenException.class,
+                    () -> PartitionLog.open(
+                            disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, DelayedTasks.AT_ONCE, hints));
+            openRepaired(disk, source).close();
+            assertArrayEquals(sound.content(FIRST), disk.content(FIRST));
         }
     }
 

@@ -26,7 +26,12 @@ class NewLogTest {
 
     private static PartitionLog open(FaultyStorage disk) throws IOException {
         return PartitionLog.open(
-                disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, DelayedTasks.AT_ONCE, Optional.of(EPOCH));
+                disk,
+                CrashRun.DIRECTORY,
+                TestLogs.IDENTITY,
+                CONFIG,
+                DelayedTasks.AT_ONCE,
+                new LogHints(Optional.of(EPOCH), Offset.ZERO));
     }
 
     private static FaultyStorage newDisk() throws IOException {

@@ -9,6 +9,7 @@ import io.weirlog.log.DamagedLog;
 import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogCleaner;
+import io.weirlog.log.LogHints;
 import io.weirlog.log.LogOpenException;
 import io.weirlog.log.LogOpenFailure;
 import io.weirlog.log.OffsetRange;
@@ -447,7 +448,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 identity,
                 assignment.logConfig(),
                 (task, delayMillis) -> deleteLater(directory, task, delayMillis),
-                firstEpoch);
+                new LogHints(firstEpoch, shortfalls.syncedEnd(directory, assignment)));
         var found = log.recovery();
         if (!found.foreignFiles().isEmpty()) {
             LOG.warn("{}: files that are not of its log are left alone: {}", directory, found.foreignFiles());

@@ -1,6 +1,10 @@
 package io.weirlog.replication;
 
+import io.weirlog.log.LogHints;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Durability;
+import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.directory.DataDirectories;
@@ -34,6 +38,15 @@ final class ShortLogDetector {
         return (saved.isPresent() || directories.wasMissing(directory)) && !storage.exists(directory)
                 ? Optional.of(new ShortLog(directory, Optional.empty(), saved))
                 : Optional.empty();
+    }
+
+    /// A complete replica with `durability=fsync` has synced all committed records. If it cut damage among them as a
+    /// torn end, it would drop sound batches that other replicas may need.
+    LogHints hints(Path directory, PartitionAssignment assignment, Optional<LeaderEpoch> firstEpoch) {
+        var saved = watermarks.ofFormerLife(assignment.id(), directory);
+        var isSynced = assignment.logConfig().durability() == Durability.FSYNC
+                && !new ShortLog(directory, Optional.empty(), saved).mayServe(assignment, self);
+        return new LogHints(firstEpoch, saved.orElse(Offset.ZERO), isSynced);
     }
 
     Optional<ShortLog> ofOpened(PartitionLog log, PartitionAssignment assignment) {

@@ -1,0 +1,13 @@
+package io.weirlog.log;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import java.util.Optional;
+
+/// Facts about a log that its opener knows, and its directory may not.
+///
+/// @param firstEpoch begins if the log has to be made, without further syncs
+/// @param syncedEnd was durable, although `synced-offset` may lag. Damage before it is no torn end, and is not cut
+public record LogHints(Optional<LeaderEpoch> firstEpoch, Offset syncedEnd) {
+    public static final LogHints NONE = new LogHints(Optional.empty(), Offset.ZERO);
+}
