@@ -81,6 +81,9 @@ final class SegmentScan {
             if (problem.isPresent()) {
                 return new Outcome(at, problem);
             }
+            if (batch.baseOffset() > nextOffset && overlapsSuccessor(segment, at + batch.sizeBytes(), batch)) {
+                return new Outcome(at, Optional.of("a batch at offset " + batch.baseOffset() + " overlaps the next"));
+            }
             if (batch.leaderEpoch() > lastEpoch || epochs.isEmpty()) {
                 // Not the batch's own offset: before it compaction may have left a gap, in which the epoch began.
                 epochs.add(new EpochHistory.Entry(new LeaderEpoch(batch.leaderEpoch()), new Offset(nextOffset)));
@@ -92,6 +95,19 @@ final class SegmentScan {
             at += batch.sizeBytes();
         }
         return new Outcome(at, Optional.empty());
+    }
+
+    /// A base offset that damage has raised looks like a gap. Its sound successors would then count as a torn end.
+    private static boolean overlapsSuccessor(ByteBuffer segment, int successorAt, RecordBatch batch) {
+        var bytesLeft = segment.limit() - successorAt;
+        if (bytesLeft < BatchFormat.HEADER_BYTES) {
+            return false;
+        }
+        var successor = RecordBatch.at(segment, successorAt);
+        return successor.baseOffset() < batch.nextOffset()
+                && successor.sizeBytes() >= BatchFormat.HEADER_BYTES
+                && successor.sizeBytes() <= bytesLeft
+                && successor.crcIsValid();
     }
 
     private Optional<String> problemOf(RecordBatch batch, int bytesLeft, long segmentBase) {

@@ -140,6 +140,20 @@ class LogRepairTest {
         }
     }
 
+    @Test
+    void aRaisedBaseOffsetInACompactedLogIsNoGapBeforeATornEnd() throws IOException {
+        var disk = FaultyStorage.ofOneThread(1);
+        written(disk).close();
+        CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+        // The third of four batches moves from offset 4 to 20.
+        disk.flipBit(FIRST, (disk.content(FIRST).length / 2 + Long.BYTES - 1L) * Byte.SIZE + 4);
+        var before = disk.content(FIRST);
+
+        var compacted = LogConfig.builder().compacted(true).build();
+        assertThrows(LogOpenException.class, () -> CrashRun.open(disk, compacted));
+        assertArrayEquals(before, disk.content(FIRST));
+    }
+
     private static PartitionLog openRepaired(FaultyStorage disk, PartitionLog source) throws IOException {
         try {
             return CrashRun.open(disk, CONFIG);
