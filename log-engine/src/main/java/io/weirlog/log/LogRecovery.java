@@ -260,7 +260,7 @@ final class LogRecovery {
         ProducerTable table;
         try {
             scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers)
-                    .recover(hints.syncedEnd());
+                    .recover(hints);
             table = producers.finish();
         } finally {
             producers.close();

@@ -124,7 +124,8 @@ final class SalvageCursor {
             // A segment's last batch ends where the next segment begins. Otherwise the file is short, or the batch has
             // moved.
             var isPlaced = batchEndOffset >= endOffset || (base == nextOffset && !hasGaps);
-            return isPlaced ? Verdict.SOUND : Verdict.DAMAGED;
+            var hasMoved = !afterDamage && base > nextOffset && nextOffset + batch.lastOffsetDelta() + 1 == endOffset;
+            return isPlaced && !hasMoved ? Verdict.SOUND : Verdict.DAMAGED;
         }
         if (base == nextOffset || !window.load(position, batchEnd - position + Long.BYTES)) {
             return window.load(position, batchEnd - position) ? Verdict.SOUND : Verdict.DAMAGED;

@@ -45,10 +45,16 @@ final class SegmentScan {
         return nextOffset;
     }
 
+    /// What is known of a segment's offsets without reading it.
+    ///
+    /// @param limit the base offset of the next segment
+    /// @param ofBatches offsets at which a batch has ended, unless compaction has removed it
+    record Ends(long limit, List<Long> ofBatches) {}
+
     /// The end of a segment's good part, and what is wrong behind it.
     record Outcome(int validBytes, Optional<String> problem) {}
 
-    Outcome scan(Storage storage, Path file, long baseOffset, SegmentIndexes indexes) throws IOException {
+    Outcome scan(Storage storage, Path file, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
         // Also where offsets have gaps: compaction leaves none between segments.
         if (baseOffset != nextOffset) {
             return new Outcome(
@@ -65,14 +71,14 @@ final class SegmentScan {
                 nextOffset = baseOffset;
                 return new Outcome(0, Optional.empty());
             }
-            return scan(in.map(arena, sizeBytes).asByteBuffer(), baseOffset, indexes);
+            return scan(in.map(arena, sizeBytes).asByteBuffer(), baseOffset, ends, indexes);
         } catch (InternalError e) {
             // How the JVM reports that a mapped page cannot be read.
             throw new UnreadableLogException(file, 0, new IOException("a mapped page cannot be read", e));
         }
     }
 
-    private Outcome scan(ByteBuffer segment, long baseOffset, SegmentIndexes indexes) throws IOException {
+    private Outcome scan(ByteBuffer segment, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
         var end = segment.limit();
         var at = 0;
         while (at < end) {
@@ -81,8 +87,8 @@ final class SegmentScan {
             if (problem.isPresent()) {
                 return new Outcome(at, problem);
             }
-            if (batch.baseOffset() > nextOffset && overlapsSuccessor(segment, at + batch.sizeBytes(), batch)) {
-                return new Outcome(at, Optional.of("a batch at offset " + batch.baseOffset() + " overlaps the next"));
+            if (batch.baseOffset() > nextOffset && hasMoved(segment, at + batch.sizeBytes(), batch, ends)) {
+                return new Outcome(at, Optional.of("a batch at offset " + batch.baseOffset() + " has moved"));
             }
             if (batch.leaderEpoch() > lastEpoch || epochs.isEmpty()) {
                 // Not the batch's own offset: before it compaction may have left a gap, in which the epoch began.
@@ -97,17 +103,22 @@ final class SegmentScan {
         return new Outcome(at, Optional.empty());
     }
 
-    /// A base offset that damage has raised looks like a gap. Its sound successors would then count as a torn end.
-    private static boolean overlapsSuccessor(ByteBuffer segment, int successorAt, RecordBatch batch) {
+    /// A base offset that damage has raised looks like a gap of compaction. But the batch then overlaps its successor,
+    /// or would have a known end without the gap.
+    private boolean hasMoved(ByteBuffer segment, int successorAt, RecordBatch batch, Ends ends) {
         var bytesLeft = segment.limit() - successorAt;
-        if (bytesLeft < BatchFormat.HEADER_BYTES) {
-            return false;
+        if (bytesLeft >= BatchFormat.HEADER_BYTES) {
+            var successor = RecordBatch.at(segment, successorAt);
+            var sizeBytes = successor.sizeBytes();
+            if (sizeBytes >= BatchFormat.HEADER_BYTES && sizeBytes <= bytesLeft) {
+                if (successor.baseOffset() >= batch.nextOffset()) {
+                    return false;
+                } else if (successor.crcIsValid()) {
+                    return true;
+                }
+            }
         }
-        var successor = RecordBatch.at(segment, successorAt);
-        return successor.baseOffset() < batch.nextOffset()
-                && successor.sizeBytes() >= BatchFormat.HEADER_BYTES
-                && successor.sizeBytes() <= bytesLeft
-                && successor.crcIsValid();
+        return batch.nextOffset() > ends.limit() || ends.ofBatches().contains(nextOffset + batch.lastOffsetDelta() + 1);
     }
 
     private Optional<String> problemOf(RecordBatch batch, int bytesLeft, long segmentBase) {

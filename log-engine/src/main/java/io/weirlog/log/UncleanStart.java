@@ -50,11 +50,10 @@ final class UncleanStart {
         this.scan = new SegmentScan(context.offsetsMayHaveGaps(), knownEpochs, bases.get(first), epochs, producers);
     }
 
-    /// @param hintedEnd see [LogHints#syncedEnd]
-    Result recover(Offset hintedEnd) throws IOException {
+    Result recover(LogHints hints) throws IOException {
         var finished = false;
         try {
-            scanAll(hintedEnd.value());
+            scanAll(hints);
             var segments = new ArrayList<Segment>();
             for (var i = 0; i < good.size(); i++) {
                 var scanned = good.get(i);
@@ -102,13 +101,17 @@ final class UncleanStart {
         }
     }
 
-    private void scanAll(long hintedEnd) throws IOException {
+    private void scanAll(LogHints hints) throws IOException {
+        var watermark = hints.watermark().value();
         for (var i = first; i < bases.size(); i++) {
             var base = bases.get(i);
             var file = context.segmentFile(base, LogFileNames.LOG);
             scannedBytes += context.storage().sizeBytes(file);
             var indexes = SegmentIndexes.create(context, base);
-            var outcome = scan.scan(context.storage(), file, base, indexes);
+            var ends = i + 1 < bases.size()
+                    ? new SegmentScan.Ends(bases.get(i + 1), List.of())
+                    : new SegmentScan.Ends(Long.MAX_VALUE, List.of(syncedEnd, watermark));
+            var outcome = scan.scan(context.storage(), file, base, ends, indexes);
             // A segment that does not continue the log is dropped as a whole.
             var keep = i == first || base == scan.nextOffset() || outcome.validBytes() > 0;
             if (keep) {
@@ -118,7 +121,7 @@ final class UncleanStart {
             }
             if (outcome.problem().isPresent()) {
                 checkNothingSyncedIsLost(
-                        syncedEndWith(hintedEnd),
+                        syncedEndWith(hints.isSynced() ? watermark : 0),
                         base,
                         outcome.validBytes(),
                         outcome.problem().get());

@@ -130,7 +130,7 @@ class LogRepairTest {
             }
             disk.flipBit(FIRST, source.sizeBytes() * Byte.SIZE / 2 - 1);
 
-            var hints = new LogHints(Optional.empty(), source.logEndOffset());
+            var hints = new LogHints(Optional.empty(), source.logEndOffset(), true);
             assertThrows(
                     LogOpenException.class,
                     () -> PartitionLog.open(
@@ -152,6 +152,43 @@ class LogRepairTest {
         var compacted = LogConfig.builder().compacted(true).build();
         assertThrows(LogOpenException.class, () -> CrashRun.open(disk, compacted));
         assertArrayEquals(before, disk.content(FIRST));
+    }
+
+    enum Evidence {
+        SYNCED_OFFSET,
+        WATERMARK,
+        NEXT_SEGMENT
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRaisedBaseOffsetOfTheLastBatchOfACompactedLogIsRepaired(Evidence evidence) throws IOException {
+        var sound = FaultyStorage.ofOneThread(1);
+        var disk = FaultyStorage.ofOneThread(2);
+        var compacted = LogConfig.builder().compacted(true).build();
+        try (var source = written(sound)) {
+            try (var log = written(disk)) {
+                if (evidence == Evidence.NEXT_SEGMENT) {
+                    log.roll();
+                }
+            }
+            CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+            try (var synced = new SyncedOffsetFile(disk, CrashRun.DIRECTORY)) {
+                synced.lowerTo(evidence == Evidence.SYNCED_OFFSET ? 8 : 2);
+            }
+            // The last of four batches moves from offset 6 to 22.
+            disk.flipBit(FIRST, (disk.content(FIRST).length / 4 * 3 + Long.BYTES - 1L) * Byte.SIZE + 4);
+
+            var hints = new LogHints(Optional.empty(), new Offset(evidence == Evidence.SYNCED_OFFSET ? 0 : 8), true);
+            assertThrows(
+                    LogOpenException.class,
+                    () -> PartitionLog.open(
+                            disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, DelayedTasks.AT_ONCE, hints));
+            try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted).orElseThrow()) {
+                repair(damaged.repair(), source);
+            }
+            assertArrayEquals(sound.content(FIRST), disk.content(FIRST));
+        }
     }
 
     private static PartitionLog openRepaired(FaultyStorage disk, PartitionLog source) throws IOException {

@@ -31,7 +31,7 @@ class NewLogTest {
                 TestLogs.IDENTITY,
                 CONFIG,
                 DelayedTasks.AT_ONCE,
-                new LogHints(Optional.of(EPOCH), Offset.ZERO));
+                new LogHints(Optional.of(EPOCH), Offset.ZERO, false));
     }
 
     private static FaultyStorage newDisk() throws IOException {

@@ -448,7 +448,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 identity,
                 assignment.logConfig(),
                 (task, delayMillis) -> deleteLater(directory, task, delayMillis),
-                new LogHints(firstEpoch, shortfalls.syncedEnd(directory, assignment)));
+                shortfalls.hints(directory, assignment, firstEpoch));
         var found = log.recovery();
         if (!found.foreignFiles().isEmpty()) {
             LOG.warn("{}: files that are not of its log are left alone: {}", directory, found.foreignFiles());
