@@ -21,6 +21,7 @@ import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DiskThreads;
+import io.weirlog.replication.directory.FailedSyncs;
 import io.weirlog.replication.directory.Placement;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
@@ -48,10 +49,14 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     private static final long OPEN_AGAIN_MILLIS = 1000;
 
+    /// After a repeated error. Each attempt may read a whole segment.
+    private static final long RETRY_MILLIS = 10_000;
+
     private final Storage storage;
     private final DataDirectories directories;
     private final StorageFailures failures;
     private final KnownWatermarks watermarks;
+    private final FailedSyncs failedSyncs;
     private final DelayedTasks later;
     private final LogCleaner cleaner;
     private final DiskThreads threads;
@@ -65,7 +70,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private volatile boolean closing;
 
     /// What all logs have in common.
-    record Disk(Storage storage, DataDirectories directories, StorageFailures failures, KnownWatermarks watermarks) {}
+    record Disk(Storage storage, DataDirectories directories, StorageFailures failures, KnownWatermarks watermarks, FailedSyncs failedSyncs) {}
 
     /// @param later deletes files some time after they left their logs
     PartitionLogs(
@@ -80,6 +85,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         this.directories = disk.directories();
         this.failures = disk.failures();
         this.watermarks = disk.watermarks();
+        this.failedSyncs = disk.failedSyncs();
         this.later = later;
         this.clock = clock;
         this.progress = new RecoveryProgress(clock::nanoTime);
@@ -239,16 +245,17 @@ final class PartitionLogs implements PartitionHost.Disk {
             refused(directory, host, e);
         } catch (SystemLimitException e) {
             LOG.warn("{} is opened a little later: {}", host.name(), e.getMessage());
-            later.schedule(() -> openAgain(directory, host), OPEN_AGAIN_MILLIS);
+            later.schedule(() -> again(host, () -> openNow(directory, host)), OPEN_AGAIN_MILLIS);
         } catch (IOException e) {
             if (DiskFull.isCauseOf(e)) {
-                awaitRoom(directory, host, e);
+                var reason = "its log is opened once its disk has room";
+                retry(host, reason, e, OPEN_AGAIN_MILLIS, () -> openNow(directory, host));
             } else if (DamagedLogException.isCauseOf(e)) {
                 LOG.error("{} is out of service until it is repaired (L3)", host.name(), e);
                 repair(directory, host, DamagedLogException.suspectOf(e));
             } else {
-                failed(host, e);
                 failures.cannotOpen(directory, e);
+                retryAfterError(host, e, () -> openNow(directory, host));
             }
         } catch (RuntimeException | OutOfMemoryError e) {
             // Nobody else would learn of it, and a node that starts waits for all its partitions.
@@ -293,23 +300,32 @@ final class PartitionLogs implements PartitionHost.Disk {
         }
     }
 
-    private void awaitRoom(Path directory, PartitionHost host, IOException failure) {
-        var reason = "its log is opened once its disk has room";
-        if (!(host.view() instanceof PartitionView.Failed)) {
-            LOG.warn("{}: {}: {}", host.name(), reason, failure.getMessage());
-            inOwnersThread(host, () -> host.stop(reason));
+    /// A read may succeed the next time. After a failed sync, a success would prove nothing (L6).
+    private void retryAfterError(PartitionHost host, IOException failure, Runnable attempt) {
+        if (failedSyncs.hasAny()) {
+            failed(host, failure);
+            return;
         }
-        later.schedule(() -> openAgain(directory, host), OPEN_AGAIN_MILLIS);
+        var pauseMillis = host.view() instanceof PartitionView.Failed ? RETRY_MILLIS : OPEN_AGAIN_MILLIS;
+        retry(host, "its log cannot be opened, and is tried again", failure, pauseMillis, attempt);
     }
 
-    private void openAgain(Path directory, PartitionHost host) {
+    private void retry(PartitionHost host, String reason, IOException failure, long pauseMillis, Runnable attempt) {
+        if (!(host.view() instanceof PartitionView.Failed)) {
+            LOG.warn("{}: {}: {}", host.name(), reason, failure.toString());
+            inOwnersThread(host, () -> host.stop(reason));
+        }
+        later.schedule(() -> again(host, attempt), pauseMillis);
+    }
+
+    private void again(PartitionHost host, Runnable attempt) {
         if (closing) {
             return;
         }
         if (host.view() instanceof PartitionView.Closed) {
             turns.leave(host);
         } else {
-            recovering.execute(() -> openIn(directory, host));
+            recovering.execute(attempt);
         }
     }
 
@@ -360,24 +376,22 @@ final class PartitionLogs implements PartitionHost.Disk {
                 threads.of(directory).execute(() -> replace(directory, host));
             }
         };
-        var damaged = openDamaged(directory, host.assignment())
-                .map(log -> new RepairManager.Closed(log, () -> openLater(directory, host), replace));
+        var assignment = host.assignment();
+        var identity = new PartitionIdentity(assignment.topic(), assignment.id());
+        Optional<RepairManager.Closed> damaged;
+        try {
+            damaged = DamagedLog.open(storage, directory, identity, assignment.logConfig())
+                    .map(log -> new RepairManager.Closed(log, () -> openLater(directory, host), replace));
+        } catch (IOException e) {
+            retryAfterError(host, e, () -> repair(directory, host, suspect));
+            return;
+        }
         inOwnersThread(
                 host,
                 () -> damaged.ifPresentOrElse(
                         closed -> host.repairs().repair(closed, suspect),
                         () -> host.outages().stopUntilReplaced(replace)));
         turns.leave(host);
-    }
-
-    private Optional<DamagedLog> openDamaged(Path directory, PartitionAssignment assignment) {
-        var identity = new PartitionIdentity(assignment.topic(), assignment.id());
-        try {
-            return DamagedLog.open(storage, directory, identity, assignment.logConfig());
-        } catch (IOException e) {
-            LOG.warn("{} cannot be repaired in place: {}", directory, e.getMessage());
-            return Optional.empty();
-        }
     }
 
     private void failed(PartitionHost host, Throwable failure) {

@@ -154,7 +154,7 @@ public final class ReplicaManager implements AutoCloseable {
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
         this.logs = new PartitionLogs(
                 self,
-                new PartitionLogs.Disk(logStorage, directories, failures, watermarks),
+                new PartitionLogs.Disk(logStorage, directories, failures, watermarks, failedSyncs),
                 config,
                 clock,
                 execution,

@@ -1,10 +1,10 @@
 package io.weirlog.replication;
 
-import io.weirlog.log.LogHints;
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.LogHints;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.directory.DataDirectories;

@@ -63,6 +63,23 @@ class DamagedPartitionTest {
         assertInstanceOf(AppendResult.Appended.class, broker.append());
     }
 
+    @Test
+    void aLogThatCouldNotBeReadIsOpenedAgain() throws Exception {
+        var disk = new FailingStorage();
+        var folder = segment.resolveSibling("other");
+        try (var other = new LonePartition(folder, disk.storage())) {
+            other.host(CONFIG);
+            other.append();
+            other.restart();
+            disk.fail(folder.resolve("orders-0"));
+            other.host(CONFIG);
+            assertInstanceOf(PartitionView.Failed.class, other.partitions().view(ID).orElseThrow());
+            disk.mend(folder.resolve("orders-0"));
+            await(() -> other.partitions().view(ID).orElseThrow() instanceof PartitionView.Leading);
+            assertEquals(2, other.leading().log().logEndOffset().value());
+        }
+    }
+
     /// The active segment needs new indexes, and its batches cannot be indexed.
     @Test
     void anAppendThatDamagePreventsStopsOnlyItsPartition() throws Exception {

@@ -25,6 +25,7 @@ public final class FailedSyncs {
     private final List<Path> folders;
     private final int formerLives;
     private boolean noted;
+    private volatile boolean hasAny;
 
     private FailedSyncs(Storage storage, List<Path> folders, int formerLives) {
         this.storage = storage;
@@ -57,6 +58,7 @@ public final class FailedSyncs {
 
     /// A sync has failed in this life.
     synchronized void note(IOException failure) {
+        hasAny = true;
         if (noted) {
             return;
         }
@@ -69,6 +71,11 @@ public final class FailedSyncs {
                 LOG.warn("{}: cannot note that a sync has failed ({})", folder, failure.toString(), e);
             }
         }
+    }
+
+    /// Whether a sync has failed in this life.
+    public boolean hasAny() {
+        return hasAny;
     }
 
     private static String name(int lives) {

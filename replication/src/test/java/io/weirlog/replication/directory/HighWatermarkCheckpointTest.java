@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -62,17 +63,17 @@ class HighWatermarkCheckpointTest {
         var disk = new FaultyStorage(1);
         disk.createDirectories(folder);
         HighWatermarkCheckpoint.write(disk, folder, WATERMARKS);
-        var sound = disk.content(file());
-        for (var bit = 0; bit < 8 * sound.length; bit++) {
-            HighWatermarkCheckpoint.write(disk, folder, WATERMARKS);
-            disk.flipBit(file(), bit);
-            assertEquals(WATERMARKS, HighWatermarkCheckpoint.read(disk, folder), "bit " + bit);
-            disk.delete(SmallFiles.temporary(file()));
-            try {
-                assertEquals(Map.of(), HighWatermarkCheckpoint.read(disk, folder), "bit " + bit);
-            } catch (LogOpenException e) {
-                assertTrue(bit < 8, "only the version can look like a newer one");
+        for (var expected : List.of(WATERMARKS, Map.of())) {
+            for (var bit = 0; bit < 8 * disk.sizeBytes(file()); bit++) {
+                disk.flipBit(file(), bit);
+                try {
+                    assertEquals(expected, HighWatermarkCheckpoint.read(disk, folder), "bit " + bit);
+                } catch (LogOpenException e) {
+                    assertTrue(expected.isEmpty() && bit < 8, "only the version can look like a newer one");
+                }
+                disk.flipBit(file(), bit);
             }
+            disk.delete(SmallFiles.temporary(file()));
         }
     }
 
