@@ -259,8 +259,7 @@ final class LogRecovery {
         UncleanStart.Result scanned;
         ProducerTable table;
         try {
-            scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers)
-                    .recover(hints);
+            scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers).recover(hints);
             table = producers.finish();
         } finally {
             producers.close();

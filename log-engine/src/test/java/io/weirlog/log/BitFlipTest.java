@@ -62,8 +62,8 @@ class BitFlipTest {
                         new ProducerTable(),
                         new ProducerSnapshots(context, List.of()),
                         new TransactionChecksums(context));
-                var outcome =
-                        new SegmentScan(false, epochs, 0, new ArrayList<>(), producers).scan(disk, file, 0, new SegmentScan.Ends(Long.MAX_VALUE, List.of()), indexes);
+                var outcome = new SegmentScan(false, epochs, 0, new ArrayList<>(), producers)
+                        .scan(disk, file, 0, new SegmentScan.Ends(Long.MAX_VALUE, List.of()), indexes);
                 disk.flipBit(file, bit);
                 if (outcome.problem().isEmpty()) {
                     unnoticed.add(bit);

@@ -184,7 +184,8 @@ class LogRepairTest {
                     LogOpenException.class,
                     () -> PartitionLog.open(
                             disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, DelayedTasks.AT_ONCE, hints));
-            try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted).orElseThrow()) {
+            try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted)
+                    .orElseThrow()) {
                 repair(damaged.repair(), source);
             }
             assertArrayEquals(sound.content(FIRST), disk.content(FIRST));

@@ -9,7 +9,6 @@ import io.weirlog.log.DamagedLog;
 import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogCleaner;
-import io.weirlog.log.LogHints;
 import io.weirlog.log.LogOpenException;
 import io.weirlog.log.LogOpenFailure;
 import io.weirlog.log.OffsetRange;
@@ -70,7 +69,12 @@ final class PartitionLogs implements PartitionHost.Disk {
     private volatile boolean closing;
 
     /// What all logs have in common.
-    record Disk(Storage storage, DataDirectories directories, StorageFailures failures, KnownWatermarks watermarks, FailedSyncs failedSyncs) {}
+    record Disk(
+            Storage storage,
+            DataDirectories directories,
+            StorageFailures failures,
+            KnownWatermarks watermarks,
+            FailedSyncs failedSyncs) {}
 
     /// @param later deletes files some time after they left their logs
     PartitionLogs(

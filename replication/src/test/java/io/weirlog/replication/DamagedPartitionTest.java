@@ -73,7 +73,8 @@ class DamagedPartitionTest {
             other.restart();
             disk.fail(folder.resolve("orders-0"));
             other.host(CONFIG);
-            assertInstanceOf(PartitionView.Failed.class, other.partitions().view(ID).orElseThrow());
+            assertInstanceOf(
+                    PartitionView.Failed.class, other.partitions().view(ID).orElseThrow());
             disk.mend(folder.resolve("orders-0"));
             await(() -> other.partitions().view(ID).orElseThrow() instanceof PartitionView.Leading);
             assertEquals(2, other.leading().log().logEndOffset().value());

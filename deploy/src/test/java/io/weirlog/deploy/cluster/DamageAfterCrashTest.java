@@ -72,8 +72,7 @@ class DamageAfterCrashTest {
     private void crashAndDamageLogs() throws Exception {
         var flips = BitFlip.at(Victims.LEADER, Victims.ALL);
         faults.planFlips(TOPIC, flips, 2);
-        // A start takes a small rise of the last base offset for a gap of compaction.
-        faults.planFlips(OFFSETS, flips, 31);
+        faults.planFlips(OFFSETS, flips, 2);
         var partitions = cluster.partitions(TOPIC).listIterator(flips.size());
         for (var loss : losses()) {
             for (var victims : List.of(Victims.LEADER, Victims.FOLLOWER)) {
