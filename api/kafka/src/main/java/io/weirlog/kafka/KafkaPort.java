@@ -17,11 +17,13 @@ public final class KafkaPort implements ClientPort {
 
     @Override
     public ClientListener open(InetSocketAddress address, ServedBroker broker) throws IOException {
+        var handlers = ServedApis.of(broker, broker.guard());
         return new KafkaListener(
                 broker.means().network().bootstrap(),
                 address,
-                KafkaListener.Answering.of(broker),
-                KafkaListener.Bounds.of(broker),
+                KafkaListener.Dependencies.of(
+                        broker, handlers, broker.config().network().auth().mode()),
+                KafkaListener.Limits.of(broker),
                 broker.means().tls());
     }
 }

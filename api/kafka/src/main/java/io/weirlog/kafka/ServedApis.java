@@ -1,163 +1,123 @@
 package io.weirlog.kafka;
 
-import io.weirlog.kafka.admin.AccessApis;
-import io.weirlog.kafka.admin.Administration;
-import io.weirlog.kafka.api.ClusterView;
-import io.weirlog.kafka.api.PartitionLookup;
-import io.weirlog.kafka.api.Reply;
-import io.weirlog.kafka.api.ServedApi;
-import io.weirlog.kafka.api.ServedApi.Course;
-import io.weirlog.kafka.api.TopicNaming;
-import io.weirlog.kafka.auth.MissingLoginLog;
+import io.weirlog.kafka.admin.AlterClientQuotasHandler;
+import io.weirlog.kafka.admin.AlterConfigsHandler;
+import io.weirlog.kafka.admin.AlterPartitionReassignmentsHandler;
+import io.weirlog.kafka.admin.AlterUserScramCredentialsHandler;
+import io.weirlog.kafka.admin.CreateAclsHandler;
+import io.weirlog.kafka.admin.CreatePartitionsHandler;
+import io.weirlog.kafka.admin.CreateTopicsHandler;
+import io.weirlog.kafka.admin.DeleteAclsHandler;
+import io.weirlog.kafka.admin.DeleteRecordsHandler;
+import io.weirlog.kafka.admin.DeleteTopicsHandler;
+import io.weirlog.kafka.admin.DescribeAclsHandler;
+import io.weirlog.kafka.admin.DescribeClientQuotasHandler;
+import io.weirlog.kafka.admin.DescribeClusterHandler;
+import io.weirlog.kafka.admin.DescribeConfigsHandler;
+import io.weirlog.kafka.admin.DescribeLogDirsHandler;
+import io.weirlog.kafka.admin.DescribeQuorumHandler;
+import io.weirlog.kafka.admin.DescribeTopicPartitionsHandler;
+import io.weirlog.kafka.admin.DescribeUserScramCredentialsHandler;
+import io.weirlog.kafka.admin.ElectLeadersHandler;
+import io.weirlog.kafka.admin.IncrementalAlterConfigsHandler;
+import io.weirlog.kafka.admin.ListConfigResourcesHandler;
+import io.weirlog.kafka.admin.ListPartitionReassignmentsHandler;
+import io.weirlog.kafka.admin.MetadataHandler;
+import io.weirlog.kafka.api.ApiHandler;
+import io.weirlog.kafka.group.ConsumerGroupDescribeHandler;
+import io.weirlog.kafka.group.ConsumerGroupHeartbeatHandler;
+import io.weirlog.kafka.group.ConsumerMembers;
+import io.weirlog.kafka.group.DeleteGroupsHandler;
+import io.weirlog.kafka.group.DescribeGroupsHandler;
 import io.weirlog.kafka.group.FindCoordinatorHandler;
-import io.weirlog.kafka.group.GroupApis;
-import io.weirlog.kafka.network.FailedRequestLog;
-import io.weirlog.kafka.network.SaslRequests;
+import io.weirlog.kafka.group.HeartbeatHandler;
+import io.weirlog.kafka.group.JoinGroupHandler;
+import io.weirlog.kafka.group.LeaveGroupHandler;
+import io.weirlog.kafka.group.ListGroupsHandler;
+import io.weirlog.kafka.group.OffsetCommitHandler;
+import io.weirlog.kafka.group.OffsetDeleteHandler;
+import io.weirlog.kafka.group.OffsetFetchHandler;
+import io.weirlog.kafka.group.SyncGroupHandler;
+import io.weirlog.kafka.network.HandlerRegistry;
+import io.weirlog.kafka.network.SaslAuthenticateHandler;
+import io.weirlog.kafka.network.SaslHandshakeHandler;
 import io.weirlog.kafka.records.FetchHandler;
-import io.weirlog.kafka.records.OffsetQueries;
-import io.weirlog.kafka.records.PartitionFetcher;
-import io.weirlog.kafka.records.PendingFetch;
+import io.weirlog.kafka.records.ListOffsetsHandler;
+import io.weirlog.kafka.records.OffsetForLeaderEpochHandler;
 import io.weirlog.kafka.records.ProduceHandler;
+import io.weirlog.kafka.transaction.AddOffsetsToTxnHandler;
+import io.weirlog.kafka.transaction.AddPartitionsToTxnHandler;
+import io.weirlog.kafka.transaction.DescribeProducersHandler;
+import io.weirlog.kafka.transaction.DescribeTransactionsHandler;
+import io.weirlog.kafka.transaction.EndTxnHandler;
 import io.weirlog.kafka.transaction.InitProducerIdHandler;
-import io.weirlog.kafka.transaction.TransactionApis;
-import io.weirlog.server.config.AuthMode;
+import io.weirlog.kafka.transaction.ListTransactionsHandler;
+import io.weirlog.kafka.transaction.TxnOffsetCommitHandler;
 import io.weirlog.server.listener.ServedBroker;
-import io.weirlog.server.partition.PreferredReplicas;
 import io.weirlog.server.security.Authorizer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 
-/// The APIs that this port serves, and in which versions: the one table. What clients are told, what is answered, and
-/// the table in `docs/kafka.md` come from here.
-public final class ServedApis {
-    private final Map<Short, ServedApi<?>> byKey = new TreeMap<>();
-    private final Consumer<ApiVersionsResponseData> features;
-    private final Authorizer guard;
-    private final FailedRequestLog failures = new FailedRequestLog();
+/// Lists the APIs that the port serves. The ApiVersions response and the table in `docs/kafka.md` follow from it.
+final class ServedApis {
+    private ServedApis() {}
 
-    ServedApis(List<ServedApi<?>> rows) {
-        this(rows, _ -> {}, Authorizer.OPEN);
-    }
-
-    /// @param features adds what the cluster can do besides
-    ServedApis(List<ServedApi<?>> rows, Consumer<ApiVersionsResponseData> features, Authorizer guard) {
-        this.features = features;
-        this.guard = guard;
-        rows.forEach(row -> byKey.put(row.key().id, row));
-        var own = ServedApi.of(
-                ApiKeys.API_VERSIONS, 0, 4, ApiVersionsRequestData.class, (_, _) -> Reply.now(versions(Errors.NONE)));
-        byKey.put(own.key().id, own);
-    }
-
-    /// @param guard says who may do what
-    public static ServedApis of(ServedBroker broker, Authorizer guard) {
-        var topics = broker.topics();
-        var entries = broker.entries();
-        var means = broker.means();
-        var partitions = new PartitionLookup(topics, entries.partitions());
-        var cluster = new ClusterView(broker.facts().clusterId(), topics, broker.listener());
-        var coordinators = new FindCoordinatorHandler(topics, cluster, entries.groups(), entries.transactions());
-        var produce = new ProduceHandler(
-                partitions,
-                cluster,
-                entries.appends(),
-                means.clock(),
-                ProduceHandler.batchBytesMax(broker.config(), topics));
-        var oneDisk = entries.partitions().dataDirectories().size() == 1;
-        var fetch = new FetchHandler(
-                new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics)),
-                new PendingFetch.Means(entries.partitions(), means.executor(), means.timers(), oneDisk),
-                broker.throttle(),
-                broker.config().limits().maxFetchBytes());
-        var offsets = new OffsetQueries(partitions, entries.reads());
-        var transactions = new TransactionApis(broker, partitions);
-        var producers = new InitProducerIdHandler(entries.producerIds(), transactions.requests());
-        var rows = new ArrayList<>(Administration.rows(broker, cluster));
-        rows.addAll(GroupApis.rows(broker, partitions, guard));
-        rows.addAll(transactions.rows());
-        rows.addAll(new SaslRequests(guard).rows());
-        rows.addAll(AccessApis.rows(broker));
-        rows.addAll(List.of(
-                // librdkafka sends nothing compressed to a broker that does not name version 0 (KAFKA-18659).
-                new ServedApi<>(ApiKeys.PRODUCE, 0, 3, 13, ProduceRequestData.class, produce::produce, Course.TOGETHER),
-                new ServedApi<>(ApiKeys.FETCH, 4, 4, 18, FetchRequestData.class, fetch::fetch, fetch.course()),
-                ServedApi.of(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, offsets::list),
-                ServedApi.of(
-                        ApiKeys.METADATA, 0, 13, MetadataRequestData.class, Administration.metadata(broker, cluster)),
-                ServedApi.of(ApiKeys.FIND_COORDINATOR, 0, 6, FindCoordinatorRequestData.class, coordinators::find),
-                ServedApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 5, InitProducerIdRequestData.class, producers::init),
-                ServedApi.of(
-                        ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-                        2,
-                        4,
-                        OffsetForLeaderEpochRequestData.class,
-                        offsets::endOfEpoch),
-                ServedApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, cluster::describe)));
-        var rights = new ApiRights(new TopicNaming(topics), Administration.createsTopics(broker.config()));
-        Consumer<ApiVersionsResponseData> features = answer -> ClusterFeatures.announce(topics.image(), answer);
-        return new ServedApis(
-                observed(rights.before(rows, guard), broker, guard), features.andThen(transactions::announce), guard);
-    }
-
-    private static List<ServedApi<?>> observed(List<ServedApi<?>> rows, ServedBroker broker, Authorizer guard) {
-        if (broker.config().network().auth().mode() != AuthMode.OBSERVE) {
-            return rows;
-        }
-        var missing = new MissingLoginLog(guard);
-        return rows.stream().<ServedApi<?>>map(row -> missing.before(row)).toList();
-    }
-
-    public Authorizer guard() {
-        return guard;
-    }
-
-    /// Shared by all connections of the port.
-    public FailedRequestLog failures() {
-        return failures;
-    }
-
-    public Optional<ServedApi<?>> find(short key) {
-        return Optional.ofNullable(byKey.get(key));
-    }
-
-    /// All rows, in the order of their keys.
-    public List<ServedApi<?>> rows() {
-        return List.copyOf(byKey.values());
-    }
-
-    /// The answer to a client that asks in a version that is too new: it asks again with what it finds here. This
-    /// answer is always of version 0 (KIP-511).
-    public ApiVersionsResponseData unsupportedVersion() {
-        return versions(Errors.UNSUPPORTED_VERSION);
-    }
-
-    private ApiVersionsResponseData versions(Errors error) {
-        var answer = new ApiVersionsResponseData().setErrorCode(error.code());
-        features.accept(answer);
-        for (var row : byKey.values()) {
-            answer.apiKeys()
-                    .add(new ApiVersion()
-                            .setApiKey(row.key().id)
-                            .setMinVersion((short) row.announcedFrom())
-                            .setMaxVersion((short) row.to()));
-        }
-        return answer;
+    static HandlerRegistry of(ServedBroker broker, Authorizer authorizer) {
+        var consumers = new ConsumerMembers();
+        List<ApiHandler<?, ?>> handlers = List.of(
+                new SaslHandshakeHandler(),
+                new SaslAuthenticateHandler(),
+                new ProduceHandler(broker),
+                new FetchHandler(broker),
+                new ListOffsetsHandler(broker),
+                new OffsetForLeaderEpochHandler(broker),
+                new FindCoordinatorHandler(broker),
+                new JoinGroupHandler(broker),
+                new SyncGroupHandler(broker),
+                new HeartbeatHandler(broker),
+                new LeaveGroupHandler(broker),
+                new ConsumerGroupHeartbeatHandler(broker, consumers),
+                new OffsetCommitHandler(broker, consumers),
+                new OffsetFetchHandler(broker),
+                new OffsetDeleteHandler(broker),
+                new ListGroupsHandler(broker),
+                new DescribeGroupsHandler(broker),
+                new ConsumerGroupDescribeHandler(broker),
+                new DeleteGroupsHandler(broker),
+                new InitProducerIdHandler(broker),
+                new AddPartitionsToTxnHandler(broker),
+                new AddOffsetsToTxnHandler(broker),
+                new TxnOffsetCommitHandler(broker),
+                new EndTxnHandler(broker),
+                new ListTransactionsHandler(broker),
+                new DescribeTransactionsHandler(broker),
+                new DescribeProducersHandler(broker),
+                new MetadataHandler(broker),
+                new DescribeClusterHandler(broker),
+                new DescribeQuorumHandler(broker),
+                new DescribeLogDirsHandler(broker),
+                new DescribeTopicPartitionsHandler(broker),
+                new CreateTopicsHandler(broker),
+                new DeleteTopicsHandler(broker),
+                new CreatePartitionsHandler(broker),
+                new DeleteRecordsHandler(broker),
+                new ListConfigResourcesHandler(broker),
+                new DescribeConfigsHandler(broker),
+                new AlterConfigsHandler(broker),
+                new IncrementalAlterConfigsHandler(broker),
+                new ElectLeadersHandler(broker),
+                new AlterPartitionReassignmentsHandler(broker),
+                new ListPartitionReassignmentsHandler(broker),
+                new DescribeAclsHandler(broker),
+                new CreateAclsHandler(broker),
+                new DeleteAclsHandler(broker),
+                new DescribeUserScramCredentialsHandler(broker),
+                new AlterUserScramCredentialsHandler(broker),
+                new DescribeClientQuotasHandler(broker),
+                new AlterClientQuotasHandler(broker));
+        return new HandlerRegistry(
+                handlers,
+                broker.topics()::image,
+                authorizer,
+                broker.config().network().auth().mode());
     }
 }

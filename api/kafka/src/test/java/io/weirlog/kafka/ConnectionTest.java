@@ -6,11 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.kafka.api.ApiHandler;
+import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.kafka.api.ServedApi;
-import io.weirlog.kafka.api.ServedApi.Course;
 import io.weirlog.kafka.network.FailedRequestLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,11 +20,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -57,11 +55,10 @@ class ConnectionTest {
 
     @BeforeEach
     void open() throws IOException {
-        // One API of each course; which ones is of no importance.
+        // One API of each kind; which ones is of no importance.
         port = new OpenPort(
-                new ServedApi<>(
-                        ApiKeys.HEARTBEAT, 0, 0, VERSION, HeartbeatRequestData.class, this::ask, Course.TOGETHER),
-                ServedApi.of(ApiKeys.LEAVE_GROUP, 0, VERSION, LeaveGroupRequestData.class, this::ask));
+                new StubHandler(ApiKeys.HEARTBEAT, VERSION, Pipelining.PIPELINED, this::ask),
+                new StubHandler(ApiKeys.LEAVE_GROUP, VERSION, Pipelining.SERIAL, this::ask));
     }
 
     @AfterEach
@@ -124,18 +121,11 @@ class ConnectionTest {
     @Test
     void servesInPlaceOneAfterTheOtherOnTheThreadOfTheNetwork() throws Exception {
         var threads = new LinkedBlockingQueue<Thread>();
-        ApiHandler<HeartbeatRequestData> noting = (request, context) -> {
+        BiFunction<ApiMessage, RequestContext, CompletableFuture<Reply>> noting = (request, context) -> {
             threads.add(Thread.currentThread());
             return ask(request, context);
         };
-        try (var own = new OpenPort(new ServedApi<>(
-                        ApiKeys.HEARTBEAT,
-                        0,
-                        0,
-                        VERSION,
-                        HeartbeatRequestData.class,
-                        noting,
-                        Course.ONE_BY_ONE_IN_PLACE));
+        try (var own = new OpenPort(new StubHandler(ApiKeys.HEARTBEAT, VERSION, Pipelining.SERIAL_INLINE, noting));
                 var client = own.connect()) {
             var headers = List.of(beat(client), beat(client));
             await(() -> asked.size() == 1 && asked.getFirst().context.hurry().isDone());
@@ -182,7 +172,7 @@ class ConnectionTest {
             var second = beat(client);
             await(() -> asked.size() == 2);
             asked.get(1).answer(Errors.NONE);
-            asked.get(0).reply.complete(new Reply.Silence());
+            asked.get(0).reply.complete(new Reply.None());
             assertEquals(Errors.NONE, answer(client, second));
         }
     }
@@ -230,13 +220,12 @@ class ConnectionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Course.class)
-    void endsTheConnectionIfAHandlerThrowsAnError(Course course) throws IOException {
-        ApiHandler<HeartbeatRequestData> failing = (_, _) -> {
+    @EnumSource(Pipelining.class)
+    void endsTheConnectionIfAHandlerThrowsAnError(Pipelining pipelining) throws IOException {
+        BiFunction<ApiMessage, RequestContext, CompletableFuture<Reply>> failing = (_, _) -> {
             throw new InternalError("a fault in a recent unsafe memory access");
         };
-        try (var broken = new OpenPort(new ServedApi<>(
-                        ApiKeys.HEARTBEAT, 0, 0, VERSION, HeartbeatRequestData.class, failing, course));
+        try (var broken = new OpenPort(new StubHandler(ApiKeys.HEARTBEAT, VERSION, pipelining, failing));
                 var client = broken.connect()) {
             client.send(ApiKeys.HEARTBEAT, VERSION, heartbeat("g".repeat(20_000)));
             assertTrue(client.isClosed());
@@ -280,14 +269,8 @@ class ConnectionTest {
         // Strings are shorter than that.
         var wrong = new ProduceResponseData();
         wrong.responses().add(new TopicProduceResponse().setName("n".repeat(Short.MAX_VALUE + 1)));
-        try (var produce = new OpenPort(new ServedApi<>(
-                        ApiKeys.PRODUCE,
-                        3,
-                        3,
-                        12,
-                        ProduceRequestData.class,
-                        (_, _) -> Reply.now(wrong),
-                        Course.TOGETHER));
+        try (var produce = new OpenPort(
+                        new StubHandler(ApiKeys.PRODUCE, 12, Pipelining.PIPELINED, (_, _) -> Reply.now(wrong)));
                 var client = produce.connect()) {
             client.send(ApiKeys.PRODUCE, 12, Samples.produce("topic", -1, Samples.records("value")));
             assertTrue(client.isClosed());

@@ -80,8 +80,8 @@ class DamagedRequestsTest {
 
     private static List<byte[]> requests() {
         var requests = new ArrayList<byte[]>();
-        for (var api : KafkaSide.of(node).apis().rows()) {
-            for (int version = api.from(); version <= api.to(); version++) {
+        for (var api : KafkaSide.of(node).apis().all()) {
+            for (int version = api.minVersion(); version <= api.maxVersion(); version++) {
                 var header = new RequestHeader(api.key(), (short) version, "damaged", 1);
                 var body = Samples.request(api.key(), version);
                 requests.add(RequestUtils.serialize(header.data(), header.headerVersion(), body, (short) version)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,10 +123,10 @@ class DifferentialTest {
         }
     }
 
-    private static List<String> uncovered(Comparison comparison, ServedApis served) {
+    private static List<String> uncovered(Comparison comparison, HandlerRegistry served) {
         var missing = new ArrayList<String>();
-        for (var row : served.rows()) {
-            for (int version = row.from(); version <= row.to(); version++) {
+        for (var row : served.all()) {
+            for (int version = row.minVersion(); version <= row.maxVersion(); version++) {
                 if (!comparison.covers(row.key().name, version)) {
                     missing.add(row.key().name + " " + version);
                 }
@@ -148,14 +149,14 @@ class DifferentialTest {
                 .collect(joining("\n"));
     }
 
-    private static String report(Comparison comparison, ServedApis served) throws IOException {
-        var versions = served.rows().stream()
-                .mapToInt(row -> row.to() - row.from() + 1)
+    private static String report(Comparison comparison, HandlerRegistry served) throws IOException {
+        var versions = served.all().stream()
+                .mapToInt(row -> row.maxVersion() - row.minVersion() + 1)
                 .sum();
         var report = new StringBuilder("%d requests to each broker; %d APIs, %d of their %d versions; %d differences\n"
                 .formatted(
                         comparison.requests(),
-                        served.rows().size(),
+                        served.all().size(),
                         versions - uncovered(comparison, served).size(),
                         versions,
                         comparison.differences().size()));

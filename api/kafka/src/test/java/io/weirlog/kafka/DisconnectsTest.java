@@ -4,8 +4,8 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.Reply;
-import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.request.Throttle;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Clients that the port disconnects, and what the log says of them. The limits are the real ones, on a clock that
 /// only the test moves.
 class DisconnectsTest {
-    private static final String DISCONNECTED = "was disconnected from the port for Kafka's clients";
+    private static final String DISCONNECTED = "was disconnected from the Kafka port";
     /// More than the buffers of a connection take.
     private static final int ANSWER_BYTES = 16 << 20;
 
@@ -59,7 +59,7 @@ class DisconnectsTest {
 
     @BeforeEach
     void open() throws IOException {
-        var large = ServedApi.of(ApiKeys.SYNC_GROUP, 0, 0, SyncGroupRequestData.class, (_, _) -> {
+        var large = new StubHandler(ApiKeys.SYNC_GROUP, 0, Pipelining.SERIAL, (_, _) -> {
             served.incrementAndGet();
             return Reply.now(new SyncGroupResponseData().setAssignment(new byte[ANSWER_BYTES]));
         });
@@ -158,7 +158,7 @@ class DisconnectsTest {
         clock.advance(Duration.ofMinutes(1));
         sendAndBeDisconnected("160301020000");
         var line = log.only("it speaks TLS");
-        assertTrue(line.contains("; 3 more"), line);
+        assertTrue(line.contains("; 3 earlier disconnects were not logged"), line);
     }
 
     private void sendAndBeDisconnected(String hex) throws IOException {

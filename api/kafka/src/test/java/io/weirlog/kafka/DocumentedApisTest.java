@@ -2,11 +2,13 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.kafka.api.ApiHandler;
+import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,19 +24,27 @@ class DocumentedApisTest {
         var begin = page.indexOf(HEAD) + HEAD.length();
         var table = page.substring(begin, page.indexOf("\n\n", begin - 1) + 1);
         try (var node = KafkaSetup.in(folder).start()) {
-            var served = KafkaSide.of(node).apis().rows().stream()
+            var served = KafkaSide.of(node).apis().all().stream()
                     .map(api -> "| " + api.key().id + " | " + api.key().name + " | " + versions(api) + " | "
-                            + KafkaSide.of(node)
-                                    .rights()
-                                    .find(api.key())
-                                    .orElseThrow()
-                                    .text() + " |\n")
+                            + permissions(api) + " |\n")
                     .collect(Collectors.joining());
             assertEquals(served, table, () -> "write this into " + PAGE + ":\n" + served);
         }
     }
 
-    private static String versions(ServedApi<?> api) {
-        return api.from() == api.to() ? Integer.toString(api.to()) : api.from() + "–" + api.to();
+    private static String permissions(ApiHandler<?, ?> api) {
+        if (api.permissions().isEmpty()) {
+            return LoginSession.BEFORE_LOGIN.contains(api.key()) ? "nothing" : "a login";
+        }
+        return api.permissions().stream()
+                .map(one -> one.operation() + " "
+                        + one.type().name().toLowerCase(Locale.ROOT).replace('_', ' '))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String versions(ApiHandler<?, ?> api) {
+        return api.minVersion() == api.maxVersion()
+                ? Integer.toString(api.maxVersion())
+                : api.minVersion() + "–" + api.maxVersion();
     }
 }

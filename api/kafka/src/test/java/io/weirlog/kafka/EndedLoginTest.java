@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.kafka.api.ApiRight.Need;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.security.RequiredPermission;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -21,7 +21,7 @@ class EndedLoginTest {
     @Test
     void aWaitingFetchGetsNoRecordThatIsWrittenAfterItsTokenWasRevoked(@TempDir Path folder) throws Exception {
         var rights = new SomeRights();
-        rights.give(Set.of(new Need(Operation.READ, ResourceType.TOPIC)));
+        rights.give(Set.of(new RequiredPermission.Some(Operation.READ, ResourceType.TOPIC)));
         try (var node = KafkaSetup.guarded(folder, rights).start();
                 var client = Wire.to(node);
                 var producer = node.client().producer()) {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
-import io.weirlog.kafka.api.ApiRight.Need;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.security.RequiredPermission;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,10 +52,10 @@ class EnforcedRightsTest {
                 "ann", operation, type, type == ResourceType.CLUSTER ? AccessRule.CLUSTER : AccessRule.ANY);
     }
 
-    private static AccessRule rule(Need need) {
+    private static AccessRule rule(RequiredPermission.Some permission) {
         return rule(
-                AccessOperation.valueOf(need.operation().name()),
-                ResourceType.valueOf(need.type().name()));
+                AccessOperation.valueOf(permission.operation().name()),
+                ResourceType.valueOf(permission.type().name()));
     }
 
     private static List<AccessRule> without(List<AccessRule> rules, List<AccessRule> others) {
@@ -67,7 +67,7 @@ class EnforcedRightsTest {
         var access = node.client().admin().access();
         List<AccessRule> granted = List.of();
         for (var one : RightsCase.all(node)) {
-            var rules = KafkaSide.of(node).rights().find(one.api().key()).orElseThrow().needs().stream()
+            var rules = one.api().permissions().stream()
                     .map(EnforcedRightsTest::rule)
                     .toList();
             // Each change is a write to the metadata log, and neighbouring cases often need the same rules.

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.weirlog.client.AccessRule;
-import io.weirlog.kafka.api.AnswerErrors;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
@@ -81,7 +80,7 @@ class ForeignProducersTest {
             Logged.in(client, bobsToken);
             var answer = (ProduceResponseData)
                     client.ask(ApiKeys.PRODUCE, 12, request).data();
-            return AnswerErrors.first(answer, (short) 12);
+            return KafkaSide.of(node).handler(ApiKeys.PRODUCE).firstError(answer, (short) 12);
         }
     }
 

@@ -1,8 +1,9 @@
 package io.weirlog.kafka;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.ClusterView;
-import io.weirlog.kafka.api.TopicNaming;
+import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.fixture.TestNode;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Kafka's port of a node from [KafkaSetup]. It remembers the listener that the node opened last.
@@ -49,8 +51,8 @@ public final class KafkaSide implements ClientPort {
                 ? new KafkaListener(
                         served.means().network().bootstrap(),
                         address,
-                        KafkaListener.Answering.of(served, guard.get(), AuthMode.ON),
-                        KafkaListener.Bounds.of(served),
+                        KafkaListener.Dependencies.of(served, ServedApis.of(served, guard.get()), AuthMode.ON),
+                        KafkaListener.Limits.of(served),
                         served.means().tls())
                 : (KafkaListener) real.open(address, served);
         listener = opened;
@@ -67,16 +69,19 @@ public final class KafkaSide implements ClientPort {
         return Objects.requireNonNull(listener).port();
     }
 
-    ServedApis apis() {
+    HandlerRegistry apis() {
         return Objects.requireNonNull(listener).apis();
     }
 
-    /// The rights that each API needs.
-    ApiRights rights() {
-        return new ApiRights(new TopicNaming(Objects.requireNonNull(broker).topics()), false);
+    ApiHandler<?, ?> handler(ApiKeys key) {
+        return apis().find(key.id).orElseThrow();
+    }
+
+    ServedBroker broker() {
+        return Objects.requireNonNull(broker);
     }
 
     MeterRegistry meters() {
-        return Objects.requireNonNull(broker).means().meters();
+        return broker().means().meters();
     }
 }

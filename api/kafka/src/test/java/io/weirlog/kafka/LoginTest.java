@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.kafka.api.ApiRight.Need;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.security.RequiredPermission;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,9 +47,9 @@ class LoginTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         RIGHTS.give(Set.of(
-                new Need(Operation.DESCRIBE, ResourceType.TOPIC),
-                new Need(Operation.READ, ResourceType.TOPIC),
-                new Need(Operation.WRITE, ResourceType.TOPIC)));
+                new RequiredPermission.Some(Operation.DESCRIBE, ResourceType.TOPIC),
+                new RequiredPermission.Some(Operation.READ, ResourceType.TOPIC),
+                new RequiredPermission.Some(Operation.WRITE, ResourceType.TOPIC)));
         node = KafkaSetup.guarded(folder, RIGHTS).start();
         node.create(Samples.TOPIC, 1);
         var access = node.client().admin().access();

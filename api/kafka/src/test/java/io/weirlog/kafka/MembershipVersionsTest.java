@@ -52,7 +52,7 @@ class MembershipVersionsTest {
 
     private static int version(ApiKeys key, int version) {
         var api = KafkaSide.of(node).apis().find(key.id).orElseThrow();
-        return Math.clamp(version, api.from(), api.to());
+        return Math.clamp(version, api.minVersion(), api.maxVersion());
     }
 
     private static JoinGroupResponseData join(Wire client, int version, String group) throws IOException {

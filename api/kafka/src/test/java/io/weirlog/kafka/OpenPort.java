@@ -7,11 +7,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.weirlog.common.BrokerId;
-import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.kafka.auth.LoginSession;
+import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.kafka.network.PortMeters;
 import io.weirlog.kafka.network.RequestSizes;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ListenerNames;
@@ -21,6 +22,7 @@ import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle;
+import io.weirlog.server.security.Authorizer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,31 +45,31 @@ final class OpenPort implements AutoCloseable {
     final RequestMemory appends = new RequestMemory(1, 1);
     final KafkaListener listener;
 
-    OpenPort(ServedApi<?>... rows) throws IOException {
+    OpenPort(StubHandler... rows) throws IOException {
         this(Throttle.NONE, rows);
     }
 
-    OpenPort(Throttle throttle, ServedApi<?>... rows) throws IOException {
+    OpenPort(Throttle throttle, StubHandler... rows) throws IOException {
         this(throttle, KafkaListener.Timing.SYSTEM, 1000, rows);
     }
 
-    OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, ServedApi<?>... rows)
+    OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, StubHandler... rows)
             throws IOException {
         var limits = new NodeConfig.ClientLimits(connectionsMax, connectionsMax, 1000, 100);
-        var apis = new ServedApis(List.of(rows));
+        var apis = new HandlerRegistry(List.of(rows), () -> MetadataImage.EMPTY, Authorizer.OPEN, AuthMode.OFF);
         var requests = new RequestMonitor(
                 new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
         listener = new KafkaListener(
                 new ServerBootstrap().group(network).channel(NioServerSocketChannel.class),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                new KafkaListener.Answering(
+                new KafkaListener.Dependencies(
                         ListenerNames.KAFKA,
                         apis,
                         executor,
                         new PortMeters(apis, requests, registry, ListenerNames.KAFKA),
-                        new LoginSession.Terms(
+                        new LoginSession.Dependencies(
                                 NoLogins.NONE, AuthMode.OFF, () -> AccessImage.EMPTY, ReplicationClock.SYSTEM)),
-                new KafkaListener.Bounds(
+                new KafkaListener.Limits(
                         new ClientConnections(limits, registry),
                         memory,
                         appends,

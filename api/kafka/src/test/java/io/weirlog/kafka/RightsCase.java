@@ -1,10 +1,9 @@
 package io.weirlog.kafka;
 
-import io.weirlog.kafka.api.AnswerErrors;
-import io.weirlog.kafka.api.ApiRight.Need;
-import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.security.RequiredPermission;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,8 +22,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/// A request that takes a right: one of those that [ApiRights] names for an API.
-record RightsCase(ServedApi<?> api, int version, Need need) {
+/// A request that takes a right: one of those that the API's handler lists.
+record RightsCase(ApiHandler<?, ?> api, int version, RequiredPermission.Some permission) {
     private static final Set<Errors> REFUSALS = Set.of(
             Errors.TOPIC_AUTHORIZATION_FAILED,
             Errors.GROUP_AUTHORIZATION_FAILED,
@@ -34,14 +33,13 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
     /// For each API in its oldest version and in its newest one.
     static List<RightsCase> all(TestNode node) {
         var cases = new ArrayList<RightsCase>();
-        for (var api : KafkaSide.of(node).apis().rows()) {
-            for (var need :
-                    KafkaSide.of(node).rights().find(api.key()).orElseThrow().needs()) {
+        for (var api : KafkaSide.of(node).apis().all()) {
+            for (var permission : api.permissions()) {
                 // The oldest lookup of a coordinator knows groups only.
-                var isNew = api.key() == ApiKeys.FIND_COORDINATOR && need.type() == ResourceType.TRANSACTIONAL_ID;
-                IntStream.of(isNew ? api.to() : api.from(), api.to())
+                var isNew = api.key() == ApiKeys.FIND_COORDINATOR && permission.type() == ResourceType.TRANSACTIONAL_ID;
+                IntStream.of(isNew ? api.maxVersion() : api.minVersion(), api.maxVersion())
                         .distinct()
-                        .forEach(version -> cases.add(new RightsCase(api, version, need)));
+                        .forEach(version -> cases.add(new RightsCase(api, version, permission)));
             }
         }
         return cases;
@@ -51,14 +49,14 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
         return errors.stream().anyMatch(REFUSALS::contains);
     }
 
-    /// Such things are left out of the answer, without an error: [HidingGatesTest] has them.
+    /// Such things are left out of the answer, without an error: [ResponseFilterTest] has them.
     boolean isHidden() {
         return switch (api.key()) {
             // Their oldest versions have no error for the whole answer.
             case DESCRIBE_LOG_DIRS -> version < 3;
             case ELECT_LEADERS -> version < 1;
             case LIST_GROUPS, LIST_TRANSACTIONS -> true;
-            case DESCRIBE_TRANSACTIONS, CONSUMER_GROUP_DESCRIBE -> need.type() == ResourceType.TOPIC;
+            case DESCRIBE_TRANSACTIONS, CONSUMER_GROUP_DESCRIBE -> permission.type() == ResourceType.TOPIC;
             default -> false;
         };
     }
@@ -66,7 +64,7 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
     /// The sample, so that it needs this right.
     private ApiMessage request(TestNode node) {
         var request = TopicIds.with(KafkaSide.topicId(node, Samples.TOPIC), Samples.request(api.key(), version));
-        if (need.type() == ResourceType.TRANSACTIONAL_ID) {
+        if (permission.type() == ResourceType.TRANSACTIONAL_ID) {
             switch (request) {
                 case ProduceRequestData produce -> produce.setTransactionalId("id");
                 case InitProducerIdRequestData init ->
@@ -75,7 +73,7 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
                 default -> {}
             }
         }
-        if (need.type() == ResourceType.CLUSTER) {
+        if (permission.type() == ResourceType.CLUSTER) {
             var broker = ConfigResource.Type.BROKER.id();
             switch (request) {
                 case DescribeConfigsRequestData describe ->
@@ -96,13 +94,13 @@ record RightsCase(ServedApi<?> api, int version, Need need) {
             var answer = client.ask(api.key(), version, request(node));
             // Some of Kafka's classes do not count the error of a whole answer.
             var errors = new HashSet<>(answer.errorCounts().keySet());
-            errors.add(AnswerErrors.first(answer.data(), (short) version));
+            errors.add(api.firstError(answer.data(), (short) version));
             return errors;
         }
     }
 
     @Override
     public String toString() {
-        return api.key() + " " + version + ", which takes " + need;
+        return api.key() + " " + version + ", which takes " + permission;
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import io.weirlog.kafka.network.HandlerRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
         }
     }
 
-    static List<Script> load(ServedApis served) throws IOException {
+    static List<Script> load(HandlerRegistry served) throws IOException {
         var scripts = new LinkedHashMap<String, Script>();
         var defaults = new HashMap<String, String>();
         var current = new Script("", "", new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -86,7 +87,7 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
         }
     }
 
-    private static Step step(List<String> words, Map<String, String> defaults, ServedApis served) {
+    private static Step step(List<String> words, Map<String, String> defaults, HandlerRegistry served) {
         var head = REQUEST.matcher(words.getFirst());
         if (!head.matches()) {
             throw new IllegalArgumentException("no request: " + words);
@@ -97,7 +98,7 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
                 .orElseThrow();
         var row = served.find(api.id).orElseThrow();
         var versions = head.group(2) == null
-                ? IntStream.rangeClosed(row.from(), row.to())
+                ? IntStream.rangeClosed(row.minVersion(), row.maxVersion())
                 : IntStream.rangeClosed(Integer.parseInt(head.group(2)), Integer.parseInt(head.group(3)));
         var own = words.subList(1, words.size());
         var values = new HashMap<>(defaults);

@@ -1,19 +1,19 @@
 package io.weirlog.kafka;
 
-import io.weirlog.kafka.api.ApiRight.Need;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.security.Authorizer;
+import io.weirlog.server.security.RequiredPermission;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Gives everybody who has logged in the same rights to all things.
 final class SomeRights implements Authorizer {
     private final AtomicInteger questions = new AtomicInteger();
-    private volatile Set<Need> given = Set.of();
+    private volatile Set<RequiredPermission.Some> given = Set.of();
 
-    void give(Set<Need> rights) {
+    void give(Set<RequiredPermission.Some> rights) {
         given = Set.copyOf(rights);
     }
 
@@ -44,8 +44,10 @@ final class SomeRights implements Authorizer {
 
     @Override
     public boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name) {
+        var permitted = client.principal() instanceof ClientIdentity.Principal.User
+                && given.contains(new RequiredPermission.Some(operation, type));
         questions.incrementAndGet();
-        return client.principal() instanceof ClientIdentity.Principal.User && given.contains(new Need(operation, type));
+        return permitted;
     }
 
     @Override

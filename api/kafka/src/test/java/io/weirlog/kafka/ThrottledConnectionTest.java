@@ -4,9 +4,8 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.Reply;
-import io.weirlog.kafka.api.ServedApi;
-import io.weirlog.kafka.api.ServedApi.Course;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;
@@ -83,28 +82,19 @@ class ThrottledConnectionTest {
     void open() throws IOException {
         port = new OpenPort(
                 counted,
-                new ServedApi<>(
-                        ApiKeys.HEARTBEAT,
-                        0,
-                        0,
-                        BEAT_VERSION,
-                        HeartbeatRequestData.class,
-                        (_, _) -> {
-                            beats.incrementAndGet();
-                            return held.thenApply(_ -> Reply.of(new HeartbeatResponseData()));
-                        },
-                        Course.TOGETHER),
-                ServedApi.of(
+                new StubHandler(ApiKeys.HEARTBEAT, BEAT_VERSION, Pipelining.PIPELINED, (_, _) -> {
+                    beats.incrementAndGet();
+                    return held.thenApply(_ -> Reply.of(new HeartbeatResponseData()));
+                }),
+                new StubHandler(
                         ApiKeys.PRODUCE,
-                        0,
                         PRODUCE_VERSION,
-                        ProduceRequestData.class,
+                        Pipelining.SERIAL,
                         (_, _) -> Reply.now(new ProduceResponseData())),
-                ServedApi.of(
+                new StubHandler(
                         ApiKeys.FETCH,
-                        0,
                         FETCH_VERSION,
-                        FetchRequestData.class,
+                        Pipelining.SERIAL,
                         (_, _) -> Reply.now(new FetchResponseData()
                                 .setResponses(List.of(new FetchableTopicResponse()
                                         .setTopic("orders")

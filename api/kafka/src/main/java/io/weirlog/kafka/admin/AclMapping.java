@@ -1,5 +1,11 @@
 package io.weirlog.kafka.admin;
 
+import static io.weirlog.client.AccessOperation.ALL;
+import static io.weirlog.client.AccessOperation.WRITE;
+import static io.weirlog.client.ResourceType.GROUP;
+import static io.weirlog.client.ResourceType.TOPIC;
+import static io.weirlog.client.ResourceType.TRANSACTIONAL_ID;
+
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
@@ -14,7 +20,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/// Access rules as Kafka's tools write them, and back.
+/// Maps access rules to Kafka's ACL bindings, and back.
 final class AclMapping {
     private static final String USER = KafkaPrincipal.USER_TYPE + ":";
     private static final String ANY_HOST = "*";

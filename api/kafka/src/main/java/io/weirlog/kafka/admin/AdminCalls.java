@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,7 +35,7 @@ final class AdminCalls {
     private static final int WAIT_MILLIS_DEFAULT = 30_000;
 
     private static final int WAIT_MILLIS_MAX = 300_000;
-    private static final int TOGETHER_MAX = 32;
+    private static final int CONCURRENT_MAX = 32;
     /// Bounds the answer, which is larger than the request.
     private static final int ITEMS_MAX = 10_000;
     /// The service takes no more in one call.
@@ -48,35 +50,35 @@ final class AdminCalls {
     }
 
     /// @param timeoutMillis how long the client waits; 0 or less if it does not say
-    static AdminCalls of(ServedBroker.Entries entries, RequestContext context, int timeoutMillis) {
+    static AdminCalls of(ServedBroker broker, RequestContext context, int timeoutMillis) {
         var waitMillis = timeoutMillis <= 0 ? WAIT_MILLIS_DEFAULT : Math.min(timeoutMillis, WAIT_MILLIS_MAX);
-        return new AdminCalls(entries.servicesFor(context.client()), Deadline.after(waitMillis, TimeUnit.MILLISECONDS));
+        return new AdminCalls(
+                broker.entries().servicesFor(context.client()), Deadline.after(waitMillis, TimeUnit.MILLISECONDS));
     }
 
     /// Blocks until there is an answer.
     ///
     /// @throws ApiException if the service refuses
     <A> A ask(Function<AdminServiceBlockingStub, A> call) {
-        try {
-            return call.apply(AdminServiceGrpc.newBlockingStub(services).withDeadline(deadline));
-        } catch (StatusRuntimeException e) {
-            throw KafkaErrors.of(e);
-        }
+        return translated(
+                () -> call.apply(AdminServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
     }
 
     /// The same for users, rights and quotas.
     <A> A askAccess(Function<AccessServiceBlockingStub, A> call) {
-        try {
-            return call.apply(AccessServiceGrpc.newBlockingStub(services).withDeadline(deadline));
-        } catch (StatusRuntimeException e) {
-            throw KafkaErrors.of(e);
-        }
+        return translated(
+                () -> call.apply(AccessServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
     }
 
     /// The same for the metadata quorum.
     <A> A askQuorum(Function<QuorumServiceBlockingStub, A> call) {
+        return translated(
+                () -> call.apply(QuorumServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
+    }
+
+    private static <A> A translated(Supplier<A> call) {
         try {
-            return call.apply(QuorumServiceGrpc.newBlockingStub(services).withDeadline(deadline));
+            return call.get();
         } catch (StatusRuntimeException e) {
             throw KafkaErrors.of(e);
         }
@@ -87,7 +89,7 @@ final class AdminCalls {
     /// @param name what the item is about; two items with the same name contradict each other and are refused
     /// @param work may block
     /// @param refused makes the answer for an item that fails
-    /// @return the answers in the order of the items
+    /// @return the answers in the order of the items, in a modifiable list
     /// @throws ApiException if there are too many items
     static <Q, A> List<A> each(
             Collection<Q> items, Function<Q, ?> name, Function<Q, A> work, BiFunction<Q, ApiError, A> refused) {
@@ -99,7 +101,7 @@ final class AdminCalls {
         items.forEach(item ->
                 byName.computeIfAbsent(name.apply(item), _ -> new ArrayList<>()).add(item));
         return byName.values().stream()
-                .gather(Gatherers.mapConcurrent(TOGETHER_MAX, same -> {
+                .gather(Gatherers.mapConcurrent(CONCURRENT_MAX, same -> {
                     var item = same.getFirst();
                     try {
                         if (same.size() > 1) {
@@ -110,7 +112,7 @@ final class AdminCalls {
                         return refused.apply(item, ApiError.fromThrowable(e));
                     }
                 }))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     /// Asks about any number of partitions, in batches that the service accepts.
@@ -127,6 +129,14 @@ final class AdminCalls {
                 answers.addAll(Collections.nCopies(batch.size(), refused.apply(ApiError.fromThrowable(e))));
             }
         }
+        return answers;
+    }
+
+    /// Handles one half of the items after the other, so the second half sees the changes of the first.
+    static <Q, A> List<A> inHalves(List<Q> items, Function<List<Q>, List<A>> work) {
+        var middle = items.size() / 2;
+        var answers = new ArrayList<>(work.apply(items.subList(0, middle)));
+        answers.addAll(work.apply(items.subList(middle, items.size())));
         return answers;
     }
 }

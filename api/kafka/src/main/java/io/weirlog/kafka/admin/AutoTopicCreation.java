@@ -1,13 +1,10 @@
 package io.weirlog.kafka.admin;
 
-import io.weirlog.kafka.api.ClusterView;
-import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.listener.ServedBroker;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.CreateTopicRequest;
 import java.time.Duration;
 import java.util.Map;
@@ -26,24 +23,19 @@ final class AutoTopicCreation {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
     /// After this time the client hears that the topic does not exist, and asks again.
     private static final int WAIT_MILLIS_MAX = 10_000;
-
     private static final Duration QUIET = Duration.ofMinutes(1);
 
-    private final ServedBroker.Entries entries;
-    private final TopicLookup topics;
-    private final ClusterView cluster;
+    private final ServedBroker broker;
     private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
     /// The topics being created. The clients of an application start together, and share one attempt.
-    private final Map<String, CompletableFuture<Boolean>> underWay = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
-    AutoTopicCreation(ServedBroker.Entries entries, TopicLookup topics, ClusterView cluster) {
-        this.entries = entries;
-        this.topics = topics;
-        this.cluster = cluster;
+    AutoTopicCreation(ServedBroker broker) {
+        this.broker = broker;
     }
 
-    /// Creates the missing topics, then answers as [ClusterView] does.
-    CompletableFuture<Reply> metadata(MetadataRequestData request, RequestContext context) {
+    /// Returns once each missing topic exists, or its creation has failed.
+    void createMissing(MetadataRequestData request, RequestContext context) {
         if (request.allowAutoTopicCreation() && request.topics() != null) {
             var missing = request.topics().stream()
                     .flatMap(topic -> Optional.ofNullable(topic.name()).stream())
@@ -52,11 +44,10 @@ final class AutoTopicCreation {
                     .toList();
             var _ = AdminCalls.each(missing, name -> name, name -> make(name, context), (_, _) -> false);
         }
-        return cluster.metadata(request, context);
     }
 
     private boolean isMissing(String name) {
-        return topics.image().topic(name).isEmpty()
+        return broker.topics().image().topic(name).isEmpty()
                 && TopicNames.problem(name).isEmpty()
                 // These would stay empty: the cluster keeps groups and transactions elsewhere.
                 && !Topic.isInternal(name)
@@ -66,14 +57,14 @@ final class AutoTopicCreation {
     /// Returns once the topic exists or the attempt has failed.
     private boolean make(String name, RequestContext context) {
         var making = new CompletableFuture<Boolean>();
-        var earlier = underWay.putIfAbsent(name, making);
+        var earlier = inFlight.putIfAbsent(name, making);
         if (earlier != null) {
             return earlier.join();
         }
         try {
             making.complete(create(name, context));
         } finally {
-            underWay.remove(name);
+            inFlight.remove(name);
             making.complete(false);
         }
         return making.join();
@@ -82,7 +73,7 @@ final class AutoTopicCreation {
     private boolean create(String name, RequestContext context) {
         var request = CreateTopicRequest.newBuilder().setName(name).build();
         try {
-            AdminCalls.of(entries, context, WAIT_MILLIS_MAX).ask(service -> service.createTopic(request));
+            AdminCalls.of(broker, context, WAIT_MILLIS_MAX).ask(service -> service.createTopic(request));
             LOG.info("topic {} was created because {} looked for it", name, context.client());
             return true;
         } catch (TopicExistsException e) {

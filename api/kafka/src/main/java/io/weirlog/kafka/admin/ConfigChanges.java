@@ -1,10 +1,7 @@
 package io.weirlog.kafka.admin;
 
-import io.weirlog.kafka.api.Reply;
-import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AlterTopicRequest;
 import java.util.ArrayList;
@@ -16,20 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
-import org.apache.kafka.common.message.AlterConfigsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the configs of topics. Those of a broker are read when it starts, and stay.
+/// Changes the configs of topics, for both APIs that alter configs. A broker reads its own configs only at its start.
 final class ConfigChanges {
     /// `kafka-reassign-partitions --throttle` sets these. They have no effect: each broker limits moves by itself.
     private static final Set<String> BROKER_THROTTLES = Set.of(
@@ -37,74 +29,27 @@ final class ConfigChanges {
             "follower.replication.throttled.rate",
             "replica.alter.log.dirs.io.max.bytes.per.second");
 
-    private final ServedBroker.Entries entries;
     private final TopicLookup topics;
 
-    ConfigChanges(ServedBroker.Entries entries, TopicLookup topics) {
-        this.entries = entries;
+    ConfigChanges(TopicLookup topics) {
         this.topics = topics;
     }
 
-    /// Changes the configs that are named.
-    CompletableFuture<Reply> change(IncrementalAlterConfigsRequestData request, RequestContext context) {
-        var calls = AdminCalls.of(entries, context, 0);
-        return Reply.now(new IncrementalAlterConfigsResponseData()
-                .setResponses(AdminCalls.each(
-                        request.resources(),
-                        resource -> List.of(resource.resourceType(), resource.resourceName()),
-                        resource -> {
-                            if (isTopic(resource.resourceType())) {
-                                alter(calls, resource.resourceName(), resource.configs(), request.validateOnly());
-                            } else {
-                                checkNothingIsSet(resource.configs());
-                            }
-                            return result(resource, ApiError.NONE);
-                        },
-                        ConfigChanges::result)));
-    }
-
-    /// Sets the configs that are named, and resets all others. Clients older than KIP-339 send this.
-    CompletableFuture<Reply> replace(AlterConfigsRequestData request, RequestContext context) {
-        var calls = AdminCalls.of(entries, context, 0);
-        return Reply.now(new AlterConfigsResponseData()
-                .setResponses(AdminCalls.each(
-                        request.resources(),
-                        resource -> List.of(resource.resourceType(), resource.resourceName()),
-                        resource -> {
-                            var changes = replacement(resource);
-                            if (isTopic(resource.resourceType())) {
-                                alter(calls, resource.resourceName(), changes, request.validateOnly());
-                            } else {
-                                checkNothingIsSet(changes);
-                            }
-                            return result(resource, ApiError.NONE);
-                        },
-                        ConfigChanges::result)));
+    /// @throws org.apache.kafka.common.errors.ApiException if the changes are refused
+    void apply(AdminCalls calls, byte type, String name, Collection<AlterableConfig> changes, boolean validateOnly) {
+        if (isTopic(type)) {
+            alter(calls, name, changes, validateOnly);
+        } else {
+            checkNothingIsSet(changes);
+        }
     }
 
     private static boolean isTopic(byte type) {
         return type == ConfigResource.Type.TOPIC.id();
     }
 
-    private static IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse result(
-            IncrementalAlterConfigsRequestData.AlterConfigsResource resource, ApiError error) {
-        return new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
-                .setResourceType(resource.resourceType())
-                .setResourceName(resource.resourceName())
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.message());
-    }
-
-    private static AlterConfigsResponseData.AlterConfigsResourceResponse result(
-            AlterConfigsRequestData.AlterConfigsResource resource, ApiError error) {
-        return new AlterConfigsResponseData.AlterConfigsResourceResponse()
-                .setResourceType(resource.resourceType())
-                .setResourceName(resource.resourceName())
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.message());
-    }
-
-    private List<AlterableConfig> replacement(AlterConfigsRequestData.AlterConfigsResource resource) {
+    /// Returns the changes that set the named configs and reset all others.
+    List<AlterableConfig> replacement(AlterConfigsRequestData.AlterConfigsResource resource) {
         var changes = new ArrayList<AlterableConfig>();
         resource.configs()
                 .forEach(config -> changes.add(change(config.name(), OpType.SET).setValue(config.value())));

@@ -1,12 +1,15 @@
 package io.weirlog.kafka.admin;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.listener.ServedBroker;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
 import java.util.Collection;
@@ -20,26 +23,55 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Creates topics. Each of a request succeeds or fails by itself.
-final class CreateTopicsHandler {
+/// Creates topics. Each topic of a request succeeds or fails by itself.
+public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
     /// Leaves a number to the broker.
     private static final int BROKER_DEFAULT = -1;
 
-    private final ServedBroker.Entries entries;
-    private final TopicLookup topics;
+    private static final int UNKNOWN = -1;
+
     private final NodeConfig.NewTopics defaults;
 
-    CreateTopicsHandler(ServedBroker.Entries entries, TopicLookup topics, NodeConfig.NewTopics defaults) {
-        this.entries = entries;
-        this.topics = topics;
-        this.defaults = defaults;
+    public CreateTopicsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.CREATE_TOPICS, 2, 7, (data, _) -> new CreateTopicsResponse(data));
+        declares(Operation.CREATE, ResourceType.TOPIC);
+        this.defaults = broker.config().newTopics();
     }
 
-    CompletableFuture<Reply> create(CreateTopicsRequestData request, RequestContext context) {
-        var calls = AdminCalls.of(entries, context, request.timeoutMs());
+    @Override
+    protected CompletableFuture<Reply> authorize(CreateTopicsRequestData request, RequestContext context) {
+        return filterItems(
+                request,
+                CreateTopicsRequestData::topics,
+                topic -> context.authorizer().mayCreate(topic.name()) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED,
+                CreateTopicsResponseData::topics,
+                (topic, error) ->
+                        new CreatableTopicResult().setName(topic.name()).setErrorCode(error),
+                allowed -> handle(allowed, context));
+    }
+
+    @Override
+    public void filterResponse(
+            CreateTopicsResponseData response, CreateTopicsRequestData request, RequestAuthorizer authorizer) {
+        for (var topic : response.topics()) {
+            if (topic.errorCode() == Errors.NONE.code()
+                    && !authorizer.permits(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name())) {
+                topic.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                        .setConfigs(List.of())
+                        .setNumPartitions(UNKNOWN)
+                        .setReplicationFactor((short) UNKNOWN);
+            }
+        }
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(CreateTopicsRequestData request, RequestContext context) {
+        var calls = AdminCalls.of(broker, context, request.timeoutMs());
         var answer = new CreateTopicsResponseData();
         AdminCalls.each(
                         request.topics(),
@@ -55,9 +87,7 @@ final class CreateTopicsHandler {
 
     private CreatableTopicResult create(AdminCalls calls, CreatableTopic topic, boolean validateOnly) {
         var replicas = replicas(topic);
-        var live = (int) topics.image().brokers().stream()
-                .filter(broker -> !broker.fenced())
-                .count();
+        var live = (int) cluster.liveBrokers().count();
         var partitions = replicas.isEmpty() ? defaults.partitions() : replicas.size();
         var factor = replicas.isEmpty()
                 ? defaults.replicationFactor(live)

@@ -1,8 +1,11 @@
 package io.weirlog.kafka.admin;
 
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
@@ -10,42 +13,53 @@ import io.weirlog.v1.DeletedRecords;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DeleteRecordsResponse;
 
 /// Deletes the oldest records of partitions.
-final class DeleteRecordsHandler {
+public final class DeleteRecordsHandler extends BrokerHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
     /// Stands for the high watermark.
     private static final long ALL = -1;
-
     private static final long UNKNOWN_OFFSET = -1;
 
-    private final ServedBroker.Entries entries;
-
-    DeleteRecordsHandler(ServedBroker.Entries entries) {
-        this.entries = entries;
+    public DeleteRecordsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.DELETE_RECORDS, 0, 2, (data, _) -> new DeleteRecordsResponse(data));
+        requiresForEach(
+                Operation.DELETE,
+                ResourceType.TOPIC,
+                DeleteRecordsRequestData::topics,
+                DeleteRecordsTopic::name,
+                DeleteRecordsResponseData::topics,
+                DeleteRecordsHandler::denied);
     }
 
-    /// The result for one partition.
-    private record Outcome(long logStart, Errors error) {
-        static Outcome of(DeletedRecords deleted) {
-            return deleted.hasProblem()
-                    ? new Outcome(UNKNOWN_OFFSET, Errors.forException(KafkaErrors.of(deleted.getProblem())))
-                    : new Outcome(deleted.getLogStartOffset(), Errors.NONE);
+    private static DeleteRecordsTopicResult denied(DeleteRecordsTopic topic, short error) {
+        var entry = new DeleteRecordsTopicResult().setName(topic.name());
+        for (var partition : topic.partitions()) {
+            entry.partitions()
+                    .add(new DeleteRecordsPartitionResult()
+                            .setPartitionIndex(partition.partitionIndex())
+                            .setLowWatermark(UNKNOWN_OFFSET)
+                            .setErrorCode(error));
         }
+        return entry;
     }
 
-    CompletableFuture<Reply> delete(DeleteRecordsRequestData request, RequestContext context) {
-        var calls = AdminCalls.of(entries, context, request.timeoutMs());
+    @Override
+    protected CompletableFuture<Reply> handle(DeleteRecordsRequestData request, RequestContext context) {
+        var calls = AdminCalls.of(broker, context, request.timeoutMs());
         var wanted = new ArrayList<DeleteRecordsPartition>();
         for (var topic : request.topics()) {
             topic.partitions()
                     .forEach(partition ->
                             wanted.add(wanted(topic.name(), partition.partitionIndex(), partition.offset())));
         }
-        var outcomes = AdminCalls.inBatches(
+        var results = AdminCalls.inBatches(
                         wanted,
                         batch -> calls
                                 .ask(service -> service.deleteRecords(DeleteRecordsRequest.newBuilder()
@@ -53,28 +67,37 @@ final class DeleteRecordsHandler {
                                         .build()))
                                 .getResultsList()
                                 .stream()
-                                .map(Outcome::of)
+                                .map(Result::of)
                                 .toList(),
-                        error -> new Outcome(UNKNOWN_OFFSET, error.error()))
+                        error -> new Result(UNKNOWN_OFFSET, error.error()))
                 .iterator();
         var answer = new DeleteRecordsResponseData();
         for (var topic : request.topics()) {
-            var told = new DeleteRecordsTopicResult().setName(topic.name());
+            var entry = new DeleteRecordsTopicResult().setName(topic.name());
             for (var partition : topic.partitions()) {
-                var outcome = outcomes.next();
+                var result = results.next();
                 // Kafka's brokers take a negative offset for one out of range, not for a malformed request.
-                var error = outcome.error() == Errors.INVALID_REQUEST && partition.offset() < ALL
+                var error = result.error() == Errors.INVALID_REQUEST && partition.offset() < ALL
                         ? Errors.OFFSET_OUT_OF_RANGE
-                        : outcome.error();
-                told.partitions()
+                        : result.error();
+                entry.partitions()
                         .add(new DeleteRecordsPartitionResult()
                                 .setPartitionIndex(partition.partitionIndex())
-                                .setLowWatermark(outcome.logStart())
+                                .setLowWatermark(result.logStart())
                                 .setErrorCode(error.code()));
             }
-            answer.topics().add(told);
+            answer.topics().add(entry);
         }
         return Reply.now(answer);
+    }
+
+    /// The result for one partition.
+    private record Result(long logStart, Errors error) {
+        static Result of(DeletedRecords deleted) {
+            return deleted.hasProblem()
+                    ? new Result(UNKNOWN_OFFSET, Errors.forException(KafkaErrors.of(deleted.getProblem())))
+                    : new Result(deleted.getLogStartOffset(), Errors.NONE);
+        }
     }
 
     private static DeleteRecordsPartition wanted(String topic, int partition, long offset) {

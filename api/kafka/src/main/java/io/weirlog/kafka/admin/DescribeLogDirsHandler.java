@@ -2,12 +2,13 @@ package io.weirlog.kafka.admin;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.replication.ReplicaManager;
+import io.weirlog.metadata.access.Operation;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.listener.ServedBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,29 +25,30 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
 /// Describes the data directories of this broker and the partitions in them.
-final class DescribeLogDirsHandler {
-    private final TopicLookup topics;
-    private final ReplicaManager partitions;
-
-    DescribeLogDirsHandler(TopicLookup topics, ReplicaManager partitions) {
-        this.topics = topics;
-        this.partitions = partitions;
+public final class DescribeLogDirsHandler
+        extends BrokerHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
+    public DescribeLogDirsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.DESCRIBE_LOG_DIRS, 1, 5, (data, _) -> new DescribeLogDirsResponse(data));
+        requires(Operation.DESCRIBE);
     }
 
-    CompletableFuture<Reply> describe(DescribeLogDirsRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> handle(DescribeLogDirsRequestData request, RequestContext context) {
         Map<Path, Map<String, DescribeLogDirsTopic>> kept = new HashMap<>();
         wanted(request).forEach(id -> {
-            switch (partitions.view(id).orElseGet(PartitionView.Closed::new)) {
+            switch (partitions.view(id)) {
                 case PartitionView.Leading view -> add(id, view.log(), view.highWatermark(), kept);
                 case PartitionView.Following view -> add(id, view.log(), view.highWatermark(), kept);
                 case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> {}
             }
         });
         var answer = new DescribeLogDirsResponseData();
-        partitions.dataDirectories().forEach((directory, problem) -> {
+        broker.entries().partitions().dataDirectories().forEach((directory, problem) -> {
             var found = kept.getOrDefault(directory, Map.of());
             answer.results().add(describe(directory, problem).setTopics(List.copyOf(found.values())));
         });
@@ -55,7 +57,7 @@ final class DescribeLogDirsHandler {
 
     private Collection<TopicPartition> wanted(DescribeLogDirsRequestData request) {
         if (request.topics() == null) {
-            return partitions.ids();
+            return broker.entries().partitions().ids();
         }
         var found = new LinkedHashSet<TopicPartition>();
         for (var wanted : request.topics()) {

@@ -1,11 +1,11 @@
 package io.weirlog.kafka.admin;
 
 import com.google.protobuf.util.Durations;
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.metadata.access.Operation;
 import io.weirlog.server.listener.ServedBroker;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.DescribeQuorumResponse;
@@ -19,26 +19,28 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /// Describes the metadata quorum as Kafka describes the one partition of its metadata log.
-final class DescribeQuorumHandler {
+public final class DescribeQuorumHandler extends BrokerHandler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
     private static final int UNKNOWN = -1;
     /// From this version on the answer has the addresses of the voters.
     private static final int NODES_SINCE = 2;
 
-    private final ServedBroker.Entries entries;
-    private final TopicLookup topics;
-    private final ReplicationClock clock;
-
-    DescribeQuorumHandler(ServedBroker.Entries entries, TopicLookup topics, ReplicationClock clock) {
-        this.entries = entries;
-        this.topics = topics;
-        this.clock = clock;
+    public DescribeQuorumHandler(ServedBroker broker) {
+        super(
+                broker,
+                ApiKeys.DESCRIBE_QUORUM,
+                0,
+                2,
+                (data, _) -> new org.apache.kafka.common.requests.DescribeQuorumResponse(data));
+        requires(Operation.DESCRIBE);
     }
 
-    CompletableFuture<Reply> describe(DescribeQuorumRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> handle(DescribeQuorumRequestData request, RequestContext context) {
         var answer = new DescribeQuorumResponseData();
         if (!namesTheMetadataLog(request)) {
             for (var topic : request.topics()) {
@@ -52,7 +54,7 @@ final class DescribeQuorumHandler {
             }
             return Reply.now(answer);
         }
-        var quorum = AdminCalls.of(entries, context, 0)
+        var quorum = AdminCalls.of(broker, context, 0)
                 .askQuorum(service -> service.describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
         answer.topics()
                 .add(new TopicData()
@@ -88,9 +90,9 @@ final class DescribeQuorumHandler {
             (controller.getJoining() ? partition.observers() : partition.currentVoters())
                     .add(state(controller, quorum));
         }
-        for (var broker : topics.image().brokers()) {
-            var id = broker.id().value();
-            if (!broker.fenced() && quorum.getControllersList().stream().noneMatch(one -> one.getNodeId() == id)) {
+        for (var node : topics.image().brokers()) {
+            var id = node.id().value();
+            if (!node.fenced() && quorum.getControllersList().stream().noneMatch(one -> one.getNodeId() == id)) {
                 partition.observers().add(new ReplicaState().setReplicaId(id).setLogEndOffset(UNKNOWN));
             }
         }
@@ -99,7 +101,7 @@ final class DescribeQuorumHandler {
 
     private ReplicaState state(Controller controller, DescribeQuorumResponse quorum) {
         var state = new ReplicaState().setReplicaId(controller.getNodeId()).setLogEndOffset(UNKNOWN);
-        var nowMillis = clock.wallMillis();
+        var nowMillis = broker.means().clock().wallMillis();
         if (controller.getNodeId() == quorum.getActiveNodeId()) {
             state.setLogEndOffset(quorum.getLogEnd())
                     .setLastFetchTimestamp(nowMillis)

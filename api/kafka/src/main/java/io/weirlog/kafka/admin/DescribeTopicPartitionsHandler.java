@@ -1,42 +1,91 @@
 package io.weirlog.kafka.admin;
 
-import com.google.protobuf.ByteString;
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
-import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 
 /// Describes topics in pages, ordered by name (KIP-966).
-final class DescribeTopicPartitionsHandler {
+public final class DescribeTopicPartitionsHandler
+        extends BrokerHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
     private static final int PARTITIONS_MAX = 2_000;
     /// The version of Metadata that has all fields of a partition used here.
     private static final int METADATA_VERSION = 12;
 
-    private final TopicLookup topics;
-    private final ClusterView cluster;
-
-    DescribeTopicPartitionsHandler(TopicLookup topics, ClusterView cluster) {
-        this.topics = topics;
-        this.cluster = cluster;
+    public DescribeTopicPartitionsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, 0, (data, _) -> new DescribeTopicPartitionsResponse(data));
+        declares(Operation.DESCRIBE, ResourceType.TOPIC);
+        reportsOperations();
     }
 
-    CompletableFuture<Reply> describe(DescribeTopicPartitionsRequestData request, RequestContext context) {
-        var named = request.topics().stream()
-                .map(topic -> new TopicLookup.Named(topic.name(), ByteString.EMPTY, OptionalInt.empty()))
+    /// A page counts partitions and names the first topic of the next page, so hidden topics are removed before paging.
+    @Override
+    protected CompletableFuture<Reply> authorize(DescribeTopicPartitionsRequestData request, RequestContext context) {
+        var authorizer = context.authorizer();
+        Function<DescribeTopicPartitionsRequestData, CompletableFuture<Reply>> next =
+                allowed -> allowed.topics().isEmpty()
+                        ? Reply.now(new DescribeTopicPartitionsResponseData())
+                        : handle(allowed, context);
+        if (request.topics().isEmpty()) {
+            return next.apply(request.duplicate().setTopics(visible(authorizer)));
+        }
+        return filterItems(
+                request,
+                DescribeTopicPartitionsRequestData::topics,
+                topic -> authorizer.errorFor(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()),
+                DescribeTopicPartitionsResponseData::topics,
+                (topic, error) -> new DescribeTopicPartitionsResponseTopic()
+                        .setName(topic.name())
+                        .setErrorCode(error),
+                next);
+    }
+
+    private List<TopicRequest> visible(RequestAuthorizer authorizer) {
+        return topics.image().topics().stream()
+                .map(TopicImage::name)
+                .filter(name -> authorizer.sees(ResourceType.TOPIC, name))
+                .map(name -> new TopicRequest().setName(name))
                 .toList();
+    }
+
+    @Override
+    public void filterResponse(
+            DescribeTopicPartitionsResponseData response,
+            DescribeTopicPartitionsRequestData request,
+            RequestAuthorizer authorizer) {
+        for (var topic : response.topics()) {
+            if (topic.errorCode() == Errors.NONE.code()) {
+                topic.setTopicAuthorizedOperations(
+                        authorizer.operations(ResourceType.TOPIC, Objects.requireNonNull(topic.name())));
+            }
+        }
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(DescribeTopicPartitionsRequestData request, RequestContext context) {
+        var named =
+                request.topics().stream().map(topic -> topicRef(topic.name())).toList();
         return topics.onceKnown(named).thenApply(_ -> Reply.of(page(request)));
     }
 

@@ -1,10 +1,11 @@
 package io.weirlog.kafka.admin;
 
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.listener.ServedBroker;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.ElectionOutcome;
@@ -20,21 +21,21 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.ElectLeadersResponse;
 
-/// Elects leaders on request.
-final class ElectLeadersHandler {
-    private final ServedBroker.Entries entries;
-    private final TopicLookup topics;
-
-    ElectLeadersHandler(ServedBroker.Entries entries, TopicLookup topics) {
-        this.entries = entries;
-        this.topics = topics;
+/// Runs preferred or unclean leader elections.
+public final class ElectLeadersHandler extends BrokerHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
+    public ElectLeadersHandler(ServedBroker broker) {
+        super(broker, ApiKeys.ELECT_LEADERS, 0, 2, (data, _) -> new ElectLeadersResponse(data));
+        requires(Operation.ALTER);
     }
 
-    CompletableFuture<Reply> elect(ElectLeadersRequestData request, RequestContext context) {
-        var calls = AdminCalls.of(entries, context, request.timeoutMs());
+    @Override
+    protected CompletableFuture<Reply> handle(ElectLeadersRequestData request, RequestContext context) {
+        var calls = AdminCalls.of(broker, context, request.timeoutMs());
         var isPreferred = request.electionType() == ElectionType.PREFERRED.value;
         if (!isPreferred && request.electionType() != ElectionType.UNCLEAN.value) {
             throw Errors.INVALID_REQUEST.exception("the type of election " + request.electionType() + " is unknown");

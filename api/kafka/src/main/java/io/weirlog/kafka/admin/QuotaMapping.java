@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
-/// Quotas as Kafka's tools write them, and back.
+/// Maps quotas to Kafka's entities and keys, and back.
 ///
 /// | Kafka | here |
 /// |---|---|

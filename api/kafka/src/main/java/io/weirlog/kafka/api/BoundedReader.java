@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
-/// Reads a request that becomes no larger in the heap than it may: an element of a list takes a few bytes on the wire,
-/// and twenty times as much as an object.
+/// Limits the number of values read from a request, and so its size in the heap. A list element takes a few bytes on
+/// the wire, and twenty times as much as an object.
 public final class BoundedReader extends ByteBufferAccessor {
     /// Of the heap, for each value within a request: so all processors can read such requests at the same time.
     private static final int HEAP_BYTES_PER_VALUE = 1024;

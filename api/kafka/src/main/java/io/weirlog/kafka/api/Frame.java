@@ -6,8 +6,8 @@ import io.netty.util.ReferenceCounted;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The bytes of one request, without their length. What a handler keeps of them holds them all: the memory is given
-/// back when the last user has released the frame.
+/// The bytes of one request, without their length. A handler that keeps a part of them retains the whole frame. The
+/// memory is freed by the last release.
 public final class Frame extends AbstractReferenceCounted {
     private final ByteBuf bytes;
     private final Runnable leave;

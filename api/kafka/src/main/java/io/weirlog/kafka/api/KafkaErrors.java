@@ -12,7 +12,7 @@ import io.weirlog.wire.Problems;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Puts what is wrong into Kafka's words. Its clients act by the error alone: most of all, whether they try again.
+/// Maps the broker's refusals to Kafka's error codes. Clients decide by the code alone whether to retry.
 public final class KafkaErrors {
     private static final int FETCH_NOT_AVAILABLE_SINCE = 11;
 

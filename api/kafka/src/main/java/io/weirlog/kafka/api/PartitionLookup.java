@@ -2,14 +2,21 @@ package io.weirlog.kafka.api;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.partition.TopicLookup;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The partitions that clients name, as this broker knows them.
+/// Finds the topics and partitions that requests name, by name or by topic id, in this broker's metadata.
 public final class PartitionLookup {
     private final TopicLookup topics;
     private final ReplicaManager partitions;
@@ -61,5 +68,31 @@ public final class PartitionLookup {
             return Errors.NONE;
         }
         return clientEpoch < own.get().value() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+    }
+
+    /// @param id zero if the request gives the name
+    /// @return empty if this broker knows no topic of that id
+    public Optional<String> name(Uuid id, String name) {
+        return id.equals(Uuid.ZERO_UUID)
+                ? Optional.of(name)
+                : topics.image().topic(ClusterView.id(id)).map(TopicImage::name);
+    }
+
+    /// Waits for topics that this broker may not have heard of yet.
+    public CompletableFuture<Void> onceKnown(Collection<Uuid> ids) {
+        return topics.onceKnown(
+                List.of(),
+                ids.stream()
+                        .filter(id -> !id.equals(Uuid.ZERO_UUID))
+                        .map(ClusterView::id)
+                        .toList());
+    }
+
+    /// Returns the authorization error for a topic; `NONE` if the operation is allowed. An unknown id is refused: the
+    /// handler might know it a moment later, and its name would not have been checked.
+    public Errors errorFor(RequestAuthorizer authorizer, Operation operation, Uuid id, String name) {
+        return name(id, name)
+                .map(known -> authorizer.errorFor(operation, ResourceType.TOPIC, known))
+                .orElse(Errors.UNKNOWN_TOPIC_ID);
     }
 }

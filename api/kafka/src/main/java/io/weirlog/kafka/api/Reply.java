@@ -1,12 +1,13 @@
 package io.weirlog.kafka.api;
 
 import io.weirlog.log.LogSlice;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// What a client hears of its request.
+/// The result of a handler: a response, or what happens in its place.
 public sealed interface Reply {
     /// @param slices those in the body ([SliceRecords]): they are closed even if the body is never sent
     record Body(ApiMessage message, List<LogSlice> slices) implements Reply {
@@ -15,31 +16,31 @@ public sealed interface Reply {
         }
     }
 
-    /// The last thing: the connection ends behind it.
-    record Farewell(ApiMessage message, String why) implements Reply {}
+    /// A response after which the connection closes.
+    record LastBody(ApiMessage message, String why) implements Reply {}
 
-    /// Nothing: the client said that it expects no answer.
-    record Silence() implements Reply {}
+    /// No response: the client expects none.
+    record None() implements Reply {}
 
-    /// Nothing more: the connection ends. Who expects no answer learns only by that, that something failed.
-    record End(String why) implements Reply {}
-
-    /// Changes what the client is told, if it is told anything.
-    ///
-    /// @param answer the type of the message
-    default <A extends ApiMessage> Reply changed(Class<A> answer, Consumer<A> change) {
-        if (this instanceof Body body) {
-            change.accept(answer.cast(body.message()));
-        }
-        return this;
-    }
+    /// The connection closes. A client that expects no response learns of a failure only in this way.
+    record Disconnect(String why) implements Reply {}
 
     static Reply of(ApiMessage message) {
         return new Body(message);
     }
 
-    /// For an answer that is there at once.
+    /// For a response that is ready at once.
     static CompletableFuture<Reply> now(ApiMessage message) {
         return CompletableFuture.completedFuture(of(message));
+    }
+
+    /// Builds the response once all its parts are complete.
+    ///
+    /// @param response gets the parts in their order, in a modifiable list
+    static <T> CompletableFuture<Reply> whenAll(
+            List<CompletableFuture<T>> parts, Function<List<T>, ApiMessage> response) {
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> of(response.apply(new ArrayList<>(
+                        parts.stream().map(CompletableFuture::join).toList()))));
     }
 }

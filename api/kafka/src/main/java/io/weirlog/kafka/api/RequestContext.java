@@ -1,19 +1,20 @@
 package io.weirlog.kafka.api;
 
 import io.weirlog.kafka.auth.LoginSession;
+import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.security.Authorizer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/// What is around a request.
+/// The client, the connection and the state of one request.
 ///
-/// @param version of the API, as the client chose it: an answer must not have fields that are newer
-/// @param client for whom the broker works; several may call themselves by the same name
-/// @param frame the request's bytes: whoever needs a part of them for longer than the answer takes retains it
-/// @param connection that it came over
-/// @param hurry completes when it is time for an answer, though there may be more to wait for: another request waits
-///     behind this one, the connection has ended, or the node is about to stop
-/// @param end completes only in the latter two cases: for handlers that have no partial answer
+/// @param version of the API, as the client chose it: the response must not have newer fields
+/// @param client the principal, address and client id
+/// @param frame the request's bytes; a handler that needs them beyond its response retains the frame
+/// @param hurry completes when a waiting handler should respond with what it has: another request waits behind this
+///     one, the connection has closed, or the node is stopping
+/// @param end completes only in the latter two cases: for handlers that have no partial response
 public record RequestContext(
         short version,
         ClientIdentity client,
@@ -21,14 +22,16 @@ public record RequestContext(
         Connection connection,
         CompletableFuture<Void> hurry,
         CompletableFuture<Void> end) {
-
-    /// What the requests of one connection share.
+    /// The state that the requests of one connection share.
     ///
-    /// @param thread the connection's own: who answers there wakes no other one, and must not block
-    /// @param login who its client is
-    public record Connection(Executor thread, LoginSession login) {}
+    /// @param thread the connection's own: responding there saves a thread switch, but nothing may block
+    public record Connection(Executor thread, LoginSession login, Authorizer authorizer) {}
 
-    /// Ends all waiting, since the connection ends.
+    public RequestAuthorizer authorizer() {
+        return new RequestAuthorizer(connection.authorizer(), client);
+    }
+
+    /// Ends all waiting, because the connection closes.
     public void stop() {
         hurry.complete(null);
         end.complete(null);

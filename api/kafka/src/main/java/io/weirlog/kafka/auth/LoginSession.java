@@ -2,7 +2,6 @@ package io.weirlog.kafka.auth;
 
 import io.weirlog.kafka.auth.SaslExchange.MalformedLoginException;
 import io.weirlog.kafka.auth.SaslExchange.Proof;
-import io.weirlog.kafka.network.FrameReader;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.AuthMode;
@@ -20,14 +19,14 @@ import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Who the client of one connection is.
+/// The login state of one connection.
 ///
 /// ```
 /// idle --handshake--> exchanging --proof--> idle, known --handshake (KIP-368)--> exchanging …
 /// ```
 ///
-/// Only the connection's thread asks who the client is. The thread of a login tells it, and no other request is
-/// answered meanwhile.
+/// Only the connection's thread reads the identity. The thread of a login sets it, and no other request is served
+/// meanwhile.
 public final class LoginSession {
     /// Clients log in as soon as they are connected.
     private static final long LOGIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -36,7 +35,7 @@ public final class LoginSession {
     public static final Set<ApiKeys> BEFORE_LOGIN =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
-    private final Terms terms;
+    private final Dependencies dependencies;
     private final boolean tls;
     private final long beganNanos;
     private ClientIdentity client;
@@ -47,12 +46,13 @@ public final class LoginSession {
     /// Replaced by logins, and by checks of them.
     private final AtomicReference<Optional<Known>> known = new AtomicReference<>(Optional.empty());
 
-    /// How clients of a port are let in.
+    /// The means and the mode of authentication at a port.
     ///
     /// @param access the newest that this broker knows
-    public record Terms(Authenticator logins, AuthMode mode, Supplier<AccessImage> access, ReplicationClock clock) {}
+    public record Dependencies(
+            Authenticator logins, AuthMode mode, Supplier<AccessImage> access, ReplicationClock clock) {}
 
-    /// What the next bytes of the client are.
+    /// The kind of message that the client sends next.
     public sealed interface State {
         /// Requests, though it may have to log in before most of them.
         record Idle() implements State {}
@@ -73,11 +73,11 @@ public final class LoginSession {
     }
 
     /// @param client what is known of the connection so far
-    public LoginSession(Terms terms, boolean tls, ClientIdentity client) {
-        this.terms = terms;
+    public LoginSession(Dependencies dependencies, boolean tls, ClientIdentity client) {
+        this.dependencies = dependencies;
         this.tls = tls;
         this.client = client;
-        this.beganNanos = terms.clock().nanoTime();
+        this.beganNanos = dependencies.clock().nanoTime();
     }
 
     public boolean tls() {
@@ -104,27 +104,27 @@ public final class LoginSession {
     /// log in.
     public void secured(SSLSession session) {
         var proved = client.provedBy(session);
-        if (terms.mode() == AuthMode.OFF) {
+        if (dependencies.mode() == AuthMode.OFF) {
             client = proved;
             return;
         }
         try {
-            client = terms.logins().recognize(proved);
+            client = dependencies.logins().recognize(proved);
         } catch (LoginRefused refused) {
             certificateRefusal = Optional.of(refused);
             client = proved.unproved();
         }
     }
 
-    /// @param guard records a missing login, and a refused certificate
+    /// @param authorizer records a missing login, and a refused certificate
     /// @throws InvalidRequestException if the client has to log in before it asks for this
-    public void admit(ApiKeys api, Authorizer guard) {
-        if (terms.mode() != AuthMode.ON || BEFORE_LOGIN.contains(api)) {
+    public void admit(ApiKeys api, Authorizer authorizer) {
+        if (dependencies.mode() != AuthMode.ON || BEFORE_LOGIN.contains(api)) {
             return;
         }
-        if (isNobody()) {
-            guard.missingLogin(client);
-            certificateRefusal.ifPresent(refused -> guard.refused(client, refused));
+        if (isAnonymous()) {
+            authorizer.missingLogin(client);
+            certificateRefusal.ifPresent(refused -> authorizer.refused(client, refused));
             var why = certificateRefusal
                     .map(refused -> String.valueOf(refused.getMessage()))
                     .orElse("auth.mode is on, so clients need a security.protocol with SASL");
@@ -137,7 +137,7 @@ public final class LoginSession {
     ///
     /// @return why the login does not count any more; empty if it does
     public Optional<String> lapse() {
-        if (terms.mode() != AuthMode.ON) {
+        if (dependencies.mode() != AuthMode.ON) {
             return Optional.empty();
         }
         try {
@@ -155,11 +155,11 @@ public final class LoginSession {
         }
         var login = before.get();
         if (login.expiresNanos()
-                .filter(end -> terms.clock().nanoTime() - end >= 0)
+                .filter(end -> dependencies.clock().nanoTime() - end >= 0)
                 .isPresent()) {
             throw new InvalidRequestException("its login has expired, and it has not logged in again");
         }
-        var access = terms.access().get();
+        var access = dependencies.access().get();
         if (access == login.access()) {
             return; // As with almost all requests.
         }
@@ -170,17 +170,12 @@ public final class LoginSession {
         known.compareAndSet(before, Optional.of(new Known(login.proof(), login.expiresNanos(), access)));
     }
 
-    private boolean isNobody() {
+    private boolean isAnonymous() {
         return known.get().isEmpty() && !(client.principal() instanceof Principal.User);
     }
 
-    public FrameReader.Expected expected() {
-        if (awaitsBareMessage()) {
-            return FrameReader.Expected.BARE_MESSAGE;
-        }
-        return terms.mode() == AuthMode.ON && isNobody()
-                ? FrameReader.Expected.REQUEST_BEFORE_LOGIN
-                : FrameReader.Expected.REQUEST;
+    public boolean needsLogin() {
+        return dependencies.mode() == AuthMode.ON && isAnonymous();
     }
 
     /// Whether the next message has no header.
@@ -190,32 +185,34 @@ public final class LoginSession {
 
     /// Whether the client should have logged in by now.
     public boolean isLate() {
-        return terms.mode() == AuthMode.ON && isNobody() && terms.clock().nanoTime() - beganNanos > LOGIN_NANOS_MAX;
+        return needsLogin() && dependencies.clock().nanoTime() - beganNanos > LOGIN_NANOS_MAX;
     }
 
     public void begin(SaslMechanism mechanism, boolean bare) {
         state = new State.Exchanging(
-                mechanism.begin(terms.logins()), bare, terms.access().get());
+                mechanism.begin(dependencies.logins()),
+                bare,
+                dependencies.access().get());
     }
 
-    /// The login that is under way.
-    public Optional<State.Exchanging> underWay() {
+    /// The login in progress.
+    public Optional<State.Exchanging> inFlight() {
         return state instanceof State.Exchanging exchanging ? Optional.of(exchanging) : Optional.empty();
     }
 
     /// The client has proved who it is.
     ///
-    /// @param underWay by which it did
+    /// @param inFlight the exchange that proved it
     /// @return for how many milliseconds that counts; 0: as long as the connection lasts
-    public long proved(State.Exchanging underWay, Proof proof) {
+    public long proved(State.Exchanging inFlight, Proof proof) {
         var login = proof.login();
         if (known.get().filter(before -> !before.user().equals(login.user())).isPresent()) {
-            throw new MalformedLoginException("a connection stays with the user that it began with");
+            throw new MalformedLoginException("a connection cannot log in again as another user");
         }
-        var clock = terms.clock();
+        var clock = dependencies.clock();
         var lifetimeMillis = login.expiresAt().map(end -> Math.max(1, end.toEpochMilli() - clock.wallMillis()));
         var expiresNanos = lifetimeMillis.map(millis -> clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
-        known.set(Optional.of(new Known(proof, expiresNanos, underWay.access())));
+        known.set(Optional.of(new Known(proof, expiresNanos, inFlight.access())));
         state = new State.Idle();
         return lifetimeMillis.orElse(0L);
     }

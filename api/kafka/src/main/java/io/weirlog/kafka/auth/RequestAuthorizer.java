@@ -1,5 +1,9 @@
 package io.weirlog.kafka.auth;
 
+import static io.weirlog.client.ResourceType.GROUP;
+import static io.weirlog.client.ResourceType.TOPIC;
+import static io.weirlog.client.ResourceType.TRANSACTIONAL_ID;
+
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
@@ -7,65 +11,77 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.TopicPatterns;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Who asks, and what it may do.
-///
-/// @param version of the API that it speaks
-public record RequestAuthorizer(Authorizer guard, ClientIdentity client, short version) {
-    public boolean may(Operation operation, ResourceType type, String name) {
-        return guard.allows(client, operation, type, name);
+/// Checks the permissions of one request's client, and reports denials as Kafka's errors.
+public record RequestAuthorizer(Authorizer authorizer, ClientIdentity client) {
+    public boolean isOn() {
+        return authorizer.isOn();
     }
 
-    /// The error for one of several things in a request; none if it may be done.
-    public Errors refusal(Operation operation, ResourceType type, String name) {
+    /// A denial is counted and audited.
+    public boolean may(Operation operation, ResourceType type, String name) {
+        return authorizer.allows(client, operation, type, name);
+    }
+
+    /// Returns the error for one item of a request; `NONE` if the operation is allowed.
+    public Errors errorFor(Operation operation, ResourceType type, String name) {
         return may(operation, type, name) ? Errors.NONE : error(type);
     }
 
-    /// Refuses the whole request if it may not be done.
-    public void demand(Operation operation, ResourceType type, String name) {
+    /// As [#errorFor], for a resource that has configs. All but topics and groups count as the cluster.
+    public Errors errorForConfigs(Operation operation, byte type, String name) {
+        return switch (ConfigResource.Type.forId(type)) {
+            case TOPIC -> errorFor(operation, ResourceType.TOPIC, name);
+            case GROUP -> errorFor(operation, ResourceType.GROUP, name);
+            case BROKER, BROKER_LOGGER, CLIENT_METRICS, UNKNOWN ->
+                errorFor(operation, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
+        };
+    }
+
+    /// Fails the whole request if the operation is denied.
+    public void require(Operation operation, ResourceType type, String name) {
         if (!may(operation, type, name)) {
             throw error(type).exception();
         }
     }
 
-    public void demand(Operation operation) {
-        demand(operation, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
-    }
-
-    /// Refuses a subscription to topics that it may not see, of which some may not exist yet.
-    public void demandAllOf(String pattern) {
-        if (!guard.allowsEvery(client, Operation.DESCRIBE, ResourceType.TOPIC, TopicPatterns.prefix(pattern))) {
+    /// Fails the request unless the client may describe all topics that the pattern can match, future ones included.
+    public void requireAllMatches(String pattern) {
+        if (!authorizer.allowsEvery(client, Operation.DESCRIBE, ResourceType.TOPIC, TopicPatterns.prefix(pattern))) {
             throw Errors.TOPIC_AUTHORIZATION_FAILED.exception(
-                    "a pattern needs DESCRIBE on all topics that begin as it does: by a rule for that prefix");
+                    "a subscription pattern needs DESCRIBE on all topics with its prefix: add a rule for that prefix");
         }
     }
 
-    /// The same as [#may], where a no is no refusal.
+    /// As [#may], but a negative result is no denial, and is not audited.
     public boolean permits(Operation operation, ResourceType type, String name) {
-        return guard.permits(client, operation, type, name);
+        return authorizer.permits(client, operation, type, name);
     }
 
     public boolean sees(ResourceType type, String name) {
-        return guard.sees(client, type, name);
+        return authorizer.sees(client, type, name);
     }
 
     public boolean seesCluster() {
         return sees(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
     }
 
-    /// Whether there may be a topic that it writes to (KIP-679).
-    public boolean writesSomewhere() {
-        return guard.allowsAny(client, Operation.WRITE, ResourceType.TOPIC);
+    /// Fails the request unless the client may write to some topic (KIP-679), or has `IDEMPOTENT_WRITE`.
+    public void requireIdempotentWrite() {
+        if (!authorizer.allowsAny(client, Operation.WRITE, ResourceType.TOPIC)) {
+            require(Operation.IDEMPOTENT_WRITE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
+        }
     }
 
-    /// Topics are created by who may create this one, or any.
+    /// `CREATE` on the cluster allows all topics.
     public boolean mayCreate(String topic) {
         return permits(Operation.CREATE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)
                 || may(Operation.CREATE, ResourceType.TOPIC, topic);
     }
 
-    static Errors error(ResourceType type) {
+    private static Errors error(ResourceType type) {
         return switch (type) {
             case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
             case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
@@ -74,7 +90,7 @@ public record RequestAuthorizer(Authorizer guard, ClientIdentity client, short v
         };
     }
 
-    /// What may be done with a thing, as answers tell it: a bit for each operation (KIP-430).
+    /// Returns the authorized operations on a resource, one bit for each (KIP-430).
     public int operations(ResourceType type, String name) {
         var bits = 0;
         for (var operation : type.operations()) {

@@ -13,7 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// One login under way: the messages of a client in, those of the broker out.
+/// One login in progress. It takes the client's messages and returns the broker's.
 @FunctionalInterface
 public interface SaslExchange {
     /// @param message of the client, of any content

@@ -73,7 +73,7 @@ final class SaslMessages {
 
     private static Login checked(Login login, String actsAs) {
         if (!actsAs.isEmpty() && !actsAs.equals(login.user().name())) {
-            throw new MalformedLoginException("nobody can act as another user");
+            throw new MalformedLoginException("a client cannot act as another user");
         }
         return login;
     }

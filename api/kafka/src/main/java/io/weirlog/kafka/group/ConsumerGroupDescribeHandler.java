@@ -2,7 +2,6 @@ package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.group.AssignorKind;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupReply.GroupDescription;
@@ -11,12 +10,16 @@ import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -24,25 +27,56 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignm
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 
 /// Describes groups whose coordinator assigns the partitions (KIP-848). Their members may also be gRPC clients.
-final class ConsumerGroupDescribeHandler {
+public final class ConsumerGroupDescribeHandler
+        extends GroupHandler<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
     private static final byte CONSUMER = 1;
 
-    private final TopicLookup topics;
-    private final GroupCalls groups;
-
-    ConsumerGroupDescribeHandler(TopicLookup topics, GroupCalls groups) {
-        this.topics = topics;
-        this.groups = groups;
+    public ConsumerGroupDescribeHandler(ServedBroker broker) {
+        super(broker, ApiKeys.CONSUMER_GROUP_DESCRIBE, 0, 1, (data, _) -> new ConsumerGroupDescribeResponse(data));
+        requiresForEach(
+                Operation.DESCRIBE,
+                ResourceType.GROUP,
+                ConsumerGroupDescribeRequestData::groupIds,
+                group -> group,
+                ConsumerGroupDescribeResponseData::groups,
+                (group, error) -> new DescribedGroup().setGroupId(group).setErrorCode(error));
+        declares(Operation.DESCRIBE, ResourceType.TOPIC);
+        reportsOperations();
     }
 
-    CompletableFuture<Reply> describe(ConsumerGroupDescribeRequestData request, RequestContext context) {
+    @Override
+    public void filterResponse(
+            ConsumerGroupDescribeResponseData response,
+            ConsumerGroupDescribeRequestData request,
+            RequestAuthorizer authorizer) {
+        for (var group : response.groups()) {
+            if (topics(group).anyMatch(topic -> !authorizer.sees(ResourceType.TOPIC, topic))) {
+                group.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                        .setErrorMessage("its members have topics that you may not see")
+                        .setMembers(List.of());
+            } else if (request.includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
+                group.setAuthorizedOperations(authorizer.operations(ResourceType.GROUP, group.groupId()));
+            }
+        }
+    }
+
+    private static Stream<String> topics(DescribedGroup group) {
+        return group.members().stream()
+                .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
+                .flatMap(assignment -> assignment.topicPartitions().stream())
+                .map(TopicPartitions::topicName)
+                .distinct();
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(ConsumerGroupDescribeRequestData request, RequestContext context) {
         var found = request.groupIds().stream().map(this::describe).toList();
-        return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> Reply.of(new ConsumerGroupDescribeResponseData()
-                        .setGroups(found.stream().map(CompletableFuture::join).toList())));
+        return Reply.whenAll(found, new ConsumerGroupDescribeResponseData()::setGroups);
     }
 
     private CompletableFuture<DescribedGroup> describe(String group) {
@@ -63,17 +97,17 @@ final class ConsumerGroupDescribeHandler {
     }
 
     private DescribedGroup described(GroupDescription group) {
-        if (!GroupListings.hasConsumers(group.summary())) {
+        if (!GroupMapping.hasConsumers(group.summary())) {
             // Clients then send DescribeGroups.
             throw Errors.GROUP_ID_NOT_FOUND.exception("the group has no members whose coordinator assigns");
         }
         var image = topics.image();
         var epoch = group.meta().epoch();
         return new DescribedGroup()
-                .setGroupState(GroupListings.state(group.summary()).toString())
+                .setGroupState(GroupMapping.state(group.summary()).toString())
                 .setGroupEpoch(epoch)
                 .setAssignmentEpoch(epoch)
-                .setAssignorName(assignor(group.meta().assignor()))
+                .setAssignorName(GroupMapping.assignor(group.meta().assignor()))
                 .setMembers(group.members().stream()
                         .map(member -> member(member, image))
                         .toList());
@@ -105,13 +139,5 @@ final class ConsumerGroupDescribeHandler {
                         .partitions()
                         .add(id.partition())));
         return new Assignment().setTopicPartitions(List.copyOf(byTopic.values()));
-    }
-
-    /// Kafka's name. Its uniform assignor is sticky too.
-    static String assignor(AssignorKind kind) {
-        return switch (kind) {
-            case STICKY, UNIFORM -> "uniform";
-            case RANGE -> "range";
-        };
     }
 }

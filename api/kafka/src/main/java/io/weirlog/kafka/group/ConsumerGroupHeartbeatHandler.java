@@ -10,6 +10,10 @@ import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -23,25 +27,56 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 
-/// Translates the heartbeats of members whose coordinator assigns the partitions (KIP-848). The coordinator treats them
-/// like gRPC members, so one group can have both.
-final class ConsumerGroupHeartbeatHandler {
+/// Serves the members of groups whose coordinator assigns the partitions (KIP-848). The coordinator treats them like
+/// gRPC members, so one group can have both.
+public final class ConsumerGroupHeartbeatHandler
+        extends GroupHandler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
     private static final int JOINS = 0;
     private static final int LEAVES = -1;
     /// A static member stops, and expects to come back.
     private static final int PAUSES = -2;
 
-    private final GroupCalls groups;
     private final ConsumerMembers members;
 
-    ConsumerGroupHeartbeatHandler(GroupCalls groups, ConsumerMembers members) {
-        this.groups = groups;
+    public ConsumerGroupHeartbeatHandler(ServedBroker broker, ConsumerMembers members) {
+        super(broker, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1, (data, _) -> new ConsumerGroupHeartbeatResponse(data));
+        requires(Operation.READ, ResourceType.GROUP, ConsumerGroupHeartbeatRequestData::groupId);
+        declares(Operation.DESCRIBE, ResourceType.TOPIC);
         this.members = members;
     }
 
-    CompletableFuture<Reply> heartbeat(ConsumerGroupHeartbeatRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> authorize(ConsumerGroupHeartbeatRequestData request, RequestContext context) {
+        var authorizer = context.authorizer();
+        if (request.subscribedTopicNames() != null) {
+            request.subscribedTopicNames()
+                    .forEach(topic -> authorizer.require(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+        }
+        // The coordinator matches the pattern itself. An empty one ends a subscription by pattern.
+        Optional.ofNullable(request.subscribedTopicRegex())
+                .filter(pattern -> !pattern.isEmpty())
+                .ifPresent(authorizer::requireAllMatches);
+        return handle(request, context);
+    }
+
+    /// A member sends its subscription only when that changes, and the rules may have changed since.
+    @Override
+    public void filterResponse(
+            ConsumerGroupHeartbeatResponseData response,
+            ConsumerGroupHeartbeatRequestData request,
+            RequestAuthorizer authorizer) {
+        Optional.ofNullable(response.assignment()).stream()
+                .flatMap(assignment -> assignment.topicPartitions().stream())
+                .flatMap(assigned -> partitions.name(assigned.topicId(), "").stream())
+                .forEach(topic -> authorizer.require(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(ConsumerGroupHeartbeatRequestData request, RequestContext context) {
         return CompletableFuture.completedFuture(request)
                 .thenCompose(asked -> answer(asked, context))
                 .exceptionally(failure -> {
@@ -71,7 +106,7 @@ final class ConsumerGroupHeartbeatHandler {
             ConsumerGroupHeartbeatRequestData request, RequestContext context) {
         var owned = request.topicPartitions();
         if (owned != null && !owned.isEmpty()) {
-            throw Errors.INVALID_REQUEST.exception("who joins cannot own partitions");
+            throw Errors.INVALID_REQUEST.exception("a joining member cannot own partitions");
         }
         var group = new GroupId(request.groupId());
         var member =
@@ -82,7 +117,7 @@ final class ConsumerGroupHeartbeatHandler {
                 .thenApply(reply -> {
                     var joined = (GroupReply.Membership) reply;
                     members.joined(group, member, ConsumerMember.after(terms, new TreeSet<>(), joined));
-                    return told(joined, true);
+                    return response(joined, true);
                 });
     }
 
@@ -105,13 +140,13 @@ final class ConsumerGroupHeartbeatHandler {
                     .filter(one -> one.member().equals(member))
                     .findFirst()
                     .map(ConsumerMember::of)
-                    .orElseThrow(() -> stranger(all, instance));
+                    .orElseThrow(() -> unknownMember(all, instance));
         });
     }
 
     /// A member that is unknown joins again. One that was replaced must not: two processes with the same instance id
     /// would fence each other for ever.
-    private static RuntimeException stranger(
+    private static RuntimeException unknownMember(
             Collection<GroupReply.MemberDescription> members, Optional<InstanceId> instance) {
         var isReplaced = instance.isPresent()
                 && members.stream().anyMatch(one -> one.terms().instance().equals(instance));
@@ -145,7 +180,7 @@ final class ConsumerGroupHeartbeatHandler {
             var now = (GroupReply.Membership) reply;
             members.answered(group, member, ConsumerMember.after(terms, held, now));
             // A member that sends its subscription again may have missed an answer.
-            return told(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
+            return response(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
         });
     }
 
@@ -161,7 +196,7 @@ final class ConsumerGroupHeartbeatHandler {
         return all;
     }
 
-    private static ConsumerGroupHeartbeatResponseData told(GroupReply.Membership member, boolean withAssignment) {
+    private static ConsumerGroupHeartbeatResponseData response(GroupReply.Membership member, boolean withAssignment) {
         var answer = new ConsumerGroupHeartbeatResponseData()
                 .setMemberId(member.member().value())
                 .setMemberEpoch(member.epoch())

@@ -34,11 +34,11 @@ record ConsumerMember(
     /// An upper bound of what the member holds when it sends a heartbeat.
     ///
     /// @param inEpoch the epoch in the heartbeat
-    /// @param told the partitions in the heartbeat; empty if they have not changed
-    NavigableSet<TopicPartition> held(int inEpoch, Optional<NavigableSet<TopicPartition>> told) {
+    /// @param reported the partitions in the heartbeat; empty if they have not changed
+    NavigableSet<TopicPartition> held(int inEpoch, Optional<NavigableSet<TopicPartition>> reported) {
         // The member may still add what it was assigned. A report from an older epoch says nothing about the newest
         // assignment.
-        return inEpoch == epoch && told.isPresent() ? union(told.get(), assigned) : held;
+        return inEpoch == epoch && reported.isPresent() ? union(reported.get(), assigned) : held;
     }
 
     static ConsumerMember after(MemberMetadata terms, NavigableSet<TopicPartition> held, GroupReply.Membership answer) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Members whose coordinator assigns (KIP-848) and that send their heartbeats to this broker. Thread-safe.
-final class ConsumerMembers {
+public final class ConsumerMembers {
     /// The coordinator removes silent members earlier.
     private static final Duration KEPT = Duration.ofMillis(2L * GroupConfig.SESSION_MILLIS_DEFAULT);
 

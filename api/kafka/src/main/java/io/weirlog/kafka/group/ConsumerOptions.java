@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Reads the terms of a member whose coordinator assigns (KIP-848). It sends all of them when it joins, and later only
-/// those that have changed.
+/// Reads the options of a member whose coordinator assigns (KIP-848). The member sends all of them when it joins, and
+/// later only those that have changed.
 final class ConsumerOptions {
     /// A pattern that matches no topic. Clients that match patterns themselves may find none, and subscribe to nothing.
     private static final String NOTHING = "";
@@ -22,7 +22,7 @@ final class ConsumerOptions {
 
     static MemberMetadata first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client) {
         if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
-            throw Errors.INVALID_REQUEST.exception("who joins must say what it subscribes to");
+            throw Errors.INVALID_REQUEST.exception("a joining member must send its subscription");
         }
         var nothing = new MemberMetadata(
                 Optional.ofNullable(request.instanceId()).map(InstanceId::new),

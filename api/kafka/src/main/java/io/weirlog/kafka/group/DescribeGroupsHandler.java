@@ -9,9 +9,11 @@ import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.server.partition.TopicLookup;
-import java.nio.ByteBuffer;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,29 +27,46 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.utils.Utils;
 
-/// Describes groups with DescribeGroups. Older tools know no other request: for them, a group whose coordinator assigns
-/// looks like a classic one.
-final class DescribeGroupsHandler {
+/// Describes classic groups. Older tools know no other API for that, so a group whose coordinator assigns is shown as
+/// a classic one.
+public final class DescribeGroupsHandler extends GroupHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
     /// From this version on the answer has an error for an unknown group. Before, it is a group in the state Dead.
     private static final int NOT_FOUND_SINCE = 6;
 
-    private final TopicLookup topics;
-    private final GroupCalls groups;
-
-    DescribeGroupsHandler(TopicLookup topics, GroupCalls groups) {
-        this.topics = topics;
-        this.groups = groups;
+    public DescribeGroupsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.DESCRIBE_GROUPS, 0, 6, (data, _) -> new DescribeGroupsResponse(data));
+        requiresForEach(
+                Operation.DESCRIBE,
+                ResourceType.GROUP,
+                DescribeGroupsRequestData::groups,
+                group -> group,
+                DescribeGroupsResponseData::groups,
+                (group, error) -> new DescribedGroup().setGroupId(group).setErrorCode(error));
+        reportsOperations();
     }
 
-    CompletableFuture<Reply> describe(DescribeGroupsRequestData request, RequestContext context) {
+    @Override
+    public void filterResponse(
+            DescribeGroupsResponseData response, DescribeGroupsRequestData request, RequestAuthorizer authorizer) {
+        for (var group : response.groups()) {
+            MemberTopics.hide(group, authorizer);
+            if (request.includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
+                group.setAuthorizedOperations(authorizer.operations(ResourceType.GROUP, group.groupId()));
+            }
+        }
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(DescribeGroupsRequestData request, RequestContext context) {
         var found = request.groups().stream()
                 .map(group -> describe(group, context.version()))
                 .toList();
-        return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> Reply.of(new DescribeGroupsResponseData()
-                        .setGroups(found.stream().map(CompletableFuture::join).toList())));
+        return Reply.whenAll(found, new DescribeGroupsResponseData()::setGroups);
     }
 
     private CompletableFuture<DescribedGroup> describe(String group, short version) {
@@ -72,9 +91,9 @@ final class DescribeGroupsHandler {
 
     private DescribedGroup described(GroupDescription group) {
         var summary = group.summary();
-        var state = GroupListings.state(summary);
-        var described = new DescribedGroup().setProtocolType(GroupListings.protocolType(summary));
-        if (!GroupListings.hasConsumers(summary)) {
+        var state = GroupMapping.state(summary);
+        var described = new DescribedGroup().setProtocolType(GroupMapping.protocolType(summary));
+        if (!GroupMapping.hasConsumers(summary)) {
             return described
                     .setGroupState(state.toString())
                     .setProtocolData(summary.classic()
@@ -87,8 +106,7 @@ final class DescribeGroupsHandler {
         var image = topics.image();
         return described
                 .setGroupState((state == GroupState.RECONCILING ? GroupState.COMPLETING_REBALANCE : state).toString())
-                .setProtocolData(
-                        ConsumerGroupDescribeHandler.assignor(group.meta().assignor()))
+                .setProtocolData(GroupMapping.assignor(group.meta().assignor()))
                 .setMembers(group.members().stream()
                         .map(member -> member(member, image))
                         .toList());
@@ -113,8 +131,8 @@ final class DescribeGroupsHandler {
                 .setMemberId(member.member().value())
                 .setGroupInstanceId(terms.instance().map(InstanceId::value).orElse(null))
                 .setClientId(terms.clientId())
-                .setMemberMetadata(bytes(ConsumerProtocol.serializeSubscription(subscription)))
-                .setMemberAssignment(bytes(ConsumerProtocol.serializeAssignment(assignment)));
+                .setMemberMetadata(Utils.toArray(ConsumerProtocol.serializeSubscription(subscription)))
+                .setMemberAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(assignment)));
     }
 
     private static List<org.apache.kafka.common.TopicPartition> named(
@@ -123,11 +141,5 @@ final class DescribeGroupsHandler {
                 .flatMap(id -> image.topic(id.topicId()).stream()
                         .map(topic -> new org.apache.kafka.common.TopicPartition(topic.name(), id.partition())))
                 .toList();
-    }
-
-    private static byte[] bytes(ByteBuffer buffer) {
-        var bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return bytes;
     }
 }

@@ -2,16 +2,15 @@ package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupId;
-import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.kafka.transaction.TransactionCalls;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
-import io.weirlog.server.group.LocalGroups;
 import io.weirlog.server.group.OffsetsTopic;
-import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.transaction.LocalTransactions;
+import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.transaction.TransactionsTopic;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,32 +19,53 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
 
-/// Tells clients which broker coordinates a group or a transactional id: the leader of the partition that keeps it.
-public final class FindCoordinatorHandler {
+/// Names the broker that coordinates a group or a transactional id: the leader of the partition that stores it.
+public final class FindCoordinatorHandler
+        extends BrokerHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
     /// From this version on several may be asked for at once.
     private static final int BATCHES_SINCE = 4;
-
     private static final int NOBODY = -1;
     private static final int TOPIC_SECONDS_MAX = 10;
-    private static final String TOPIC_LATE = "the topic that keeps it was not made in time";
+    private static final String TOPIC_LATE = "the internal topic that stores it was not created in time";
 
-    private final TopicLookup topics;
-    private final ClusterView cluster;
-    private final LocalGroups groups;
-    private final LocalTransactions transactions;
-
-    public FindCoordinatorHandler(
-            TopicLookup topics, ClusterView cluster, LocalGroups groups, LocalTransactions transactions) {
-        this.topics = topics;
-        this.cluster = cluster;
-        this.groups = groups;
-        this.transactions = transactions;
+    public FindCoordinatorHandler(ServedBroker broker) {
+        super(broker, ApiKeys.FIND_COORDINATOR, 0, 6, (data, _) -> new FindCoordinatorResponse(data));
+        declares(Operation.DESCRIBE, ResourceType.GROUP);
+        declares(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID);
     }
 
-    public CompletableFuture<Reply> find(FindCoordinatorRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> authorize(FindCoordinatorRequestData request, RequestContext context) {
+        var type = request.keyType() == CoordinatorType.TRANSACTION.id()
+                ? ResourceType.TRANSACTIONAL_ID
+                : ResourceType.GROUP;
+        if (context.version() < BATCHES_SINCE) {
+            context.authorizer().require(Operation.DESCRIBE, type, request.key());
+            return handle(request, context);
+        }
+        // The first lookup creates the internal topic. A client that may describe none of its keys must not cause that.
+        return filterItems(
+                request,
+                FindCoordinatorRequestData::coordinatorKeys,
+                key -> context.authorizer().errorFor(Operation.DESCRIBE, type, key),
+                FindCoordinatorResponseData::coordinators,
+                FindCoordinatorHandler::failed,
+                allowed -> allowed.coordinatorKeys().isEmpty()
+                        ? Reply.now(new FindCoordinatorResponseData())
+                        : handle(allowed, context));
+    }
+
+    private static Coordinator failed(String key, short error) {
+        return new Coordinator().setKey(key).setNodeId(NOBODY).setPort(NOBODY).setErrorCode(error);
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(FindCoordinatorRequestData request, RequestContext context) {
         return obstacle(request.keyType())
                 .thenApply(obstacle -> Reply.of(answer(request, context.version(), obstacle)));
     }
@@ -55,29 +75,30 @@ public final class FindCoordinatorHandler {
     private CompletableFuture<Optional<String>> obstacle(byte type) {
         var image = topics.image();
         if (type == CoordinatorType.GROUP.id() && OffsetsTopic.in(image).isEmpty()) {
-            return obstacle(groups.makeTopic());
+            return obstacle(broker.entries().groups().makeTopic());
         }
         if (type == CoordinatorType.TRANSACTION.id()
                 && Feature.TRANSACTIONS.isIn(image.featureLevel())
                 && TransactionsTopic.in(image).isEmpty()) {
-            return obstacle(transactions.makeTopic());
+            return obstacle(broker.entries().transactions().makeTopic());
         }
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
     private static CompletableFuture<Optional<String>> obstacle(CompletableFuture<Optional<String>> creation) {
-        return creation.exceptionally(
-                        failure -> Optional.of("the topic that keeps it cannot be made: " + failure.getMessage()))
+        return creation.exceptionally(failure ->
+                        Optional.of("the internal topic that stores it cannot be created: " + failure.getMessage()))
                 .completeOnTimeout(Optional.of(TOPIC_LATE), TOPIC_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     private FindCoordinatorResponseData answer(
             FindCoordinatorRequestData request, short version, Optional<String> obstacle) {
         if (version >= BATCHES_SINCE) {
-            return new FindCoordinatorResponseData()
-                    .setCoordinators(request.coordinatorKeys().stream()
-                            .map(key -> find(key, request.keyType(), obstacle))
-                            .toList());
+            var answer = new FindCoordinatorResponseData();
+            for (var key : request.coordinatorKeys()) {
+                answer.coordinators().add(find(key, request.keyType(), obstacle));
+            }
+            return answer;
         }
         var found = find(request.key(), request.keyType(), obstacle);
         return new FindCoordinatorResponseData()
@@ -92,12 +113,7 @@ public final class FindCoordinatorHandler {
         try {
             return coordinator(key, partition(key, type), obstacle.orElse("it has no coordinator at the moment"));
         } catch (ApiException e) {
-            return new Coordinator()
-                    .setKey(key)
-                    .setNodeId(NOBODY)
-                    .setPort(NOBODY)
-                    .setErrorCode(Errors.forException(e).code())
-                    .setErrorMessage(e.getMessage());
+            return failed(key, Errors.forException(e).code()).setErrorMessage(e.getMessage());
         }
     }
 
@@ -107,7 +123,7 @@ public final class FindCoordinatorHandler {
             return OffsetsTopic.in(topics.image()).map(topic -> OffsetsTopic.partitionOf(new GroupId(key), topic));
         }
         if (type == CoordinatorType.TRANSACTION.id()) {
-            TransactionCalls.requireSupport(topics);
+            cluster.requireTransactions();
             return TransactionsTopic.in(topics.image()).map(topic -> TransactionsTopic.partitionOf(key, topic));
         }
         throw Errors.INVALID_REQUEST.exception(

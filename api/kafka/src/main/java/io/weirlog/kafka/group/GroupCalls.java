@@ -80,7 +80,7 @@ public final class GroupCalls {
                             }
                             // The one error after which all clients, old ones included, retry all of these requests.
                             throw failure instanceof TimeoutException
-                                    ? Errors.NOT_COORDINATOR.exception("the group's coordinator is silent")
+                                    ? Errors.NOT_COORDINATOR.exception("the group's coordinator did not answer in time")
                                     : new CompletionException(failure);
                         },
                         executor);

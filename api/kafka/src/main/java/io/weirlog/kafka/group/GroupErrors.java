@@ -16,7 +16,7 @@ public final class GroupErrors {
     }
 
     public static Errors of(GroupError reason) {
-        return switch (reason) { // No default: a new reason must not compile until it has a word.
+        return switch (reason) { // No default: a new reason must not compile until it has an error code.
             case UNKNOWN_MEMBER -> Errors.UNKNOWN_MEMBER_ID;
             case STALE_MEMBER_EPOCH -> Errors.ILLEGAL_GENERATION;
             case FENCED_MEMBER -> Errors.FENCED_INSTANCE_ID;
@@ -44,8 +44,8 @@ public final class GroupErrors {
     /// The error for one of several groups. Other exceptions are bugs: they are thrown on, and fail the whole request.
     public static ApiException of(Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof ApiException meant) {
-            return meant;
+        if (cause instanceof ApiException expected) {
+            return expected;
         }
         throw new CompletionException(cause);
     }

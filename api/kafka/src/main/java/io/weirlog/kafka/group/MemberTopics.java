@@ -1,8 +1,7 @@
 package io.weirlog.kafka.group;
 
-import static io.weirlog.metadata.access.ResourceType.TOPIC;
-
 import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.metadata.access.ResourceType;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -19,11 +18,11 @@ import org.apache.kafka.common.utils.Utils;
 final class MemberTopics {
     private MemberTopics() {}
 
-    static void hide(DescribedGroup group, RequestAuthorizer asker) {
-        if (!asker.guard().isOn() || !group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE)) {
+    static void hide(DescribedGroup group, RequestAuthorizer authorizer) {
+        if (!authorizer.isOn() || !group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE)) {
             return;
         }
-        Predicate<String> visible = topic -> asker.sees(TOPIC, topic);
+        Predicate<String> visible = topic -> authorizer.sees(ResourceType.TOPIC, topic);
         for (var member : group.members()) {
             member.setMemberMetadata(subscription(member.memberMetadata(), visible))
                     .setMemberAssignment(assignment(member.memberAssignment(), visible));

@@ -1,17 +1,20 @@
 package io.weirlog.kafka.group;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.ClusterView;
-import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.RequestedTopic;
-import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.v1.CommitOffsetsRequest;
+import io.weirlog.v1.OffsetCommit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,39 +29,88 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.requests.OffsetCommitResponse;
 
 /// Commits offsets. Members of both kinds of groups send the same request, and so do tools for groups without members.
 /// Offsets beyond the end of a log are accepted, as in Kafka.
-public final class OffsetCommitHandler {
+public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
     /// From this version on the request may name a member epoch in place of a generation (KIP-848).
     private static final int CONSUMERS_SINCE = 9;
 
-    private final TopicLookup topics;
-    private final PartitionLookup partitions;
-    private final GroupCalls groups;
     private final ConsumerMembers consumers;
 
-    OffsetCommitHandler(TopicLookup topics, PartitionLookup partitions, GroupCalls groups, ConsumerMembers consumers) {
-        this.topics = topics;
-        this.partitions = partitions;
-        this.groups = groups;
+    public OffsetCommitHandler(ServedBroker broker, ConsumerMembers consumers) {
+        super(broker, ApiKeys.OFFSET_COMMIT, 2, 10, (data, _) -> new OffsetCommitResponse(data));
+        requires(Operation.READ, ResourceType.GROUP, OffsetCommitRequestData::groupId);
+        declares(Operation.READ, ResourceType.TOPIC);
         this.consumers = consumers;
     }
 
-    CompletableFuture<Reply> commit(OffsetCommitRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> authorize(OffsetCommitRequestData request, RequestContext context) {
+        var ids =
+                request.topics().stream().map(OffsetCommitRequestTopic::topicId).toList();
+        return partitions
+                .onceKnown(ids)
+                .thenCompose(_ -> filterItems(
+                        request,
+                        OffsetCommitRequestData::topics,
+                        topic -> partitions.errorFor(
+                                context.authorizer(), Operation.READ, topic.topicId(), topic.name()),
+                        OffsetCommitResponseData::topics,
+                        OffsetCommitHandler::denied,
+                        allowed -> handle(allowed, context)));
+    }
+
+    private static OffsetCommitResponseTopic denied(OffsetCommitRequestTopic topic, short error) {
+        return new OffsetCommitResponseTopic()
+                .setTopicId(topic.topicId())
+                .setName(topic.name())
+                .setPartitions(topic.partitions().stream()
+                        .map(partition -> new OffsetCommitResponsePartition()
+                                .setPartitionIndex(partition.partitionIndex())
+                                .setErrorCode(error))
+                        .toList());
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(OffsetCommitRequestData request, RequestContext context) {
         var names = request.topics().stream()
                 .filter(topic -> !isById(topic))
-                .flatMap(topic -> topic.partitions().stream()
-                        .map(one -> new TopicLookup.Named(
-                                topic.name(), ByteString.EMPTY, OptionalInt.of(one.partitionIndex()))))
+                .flatMap(topic ->
+                        topic.partitions().stream().map(one -> partitionRef(topic.name(), one.partitionIndex())))
                 .toList();
         var ids = request.topics().stream()
                 .filter(OffsetCommitHandler::isById)
                 .map(topic -> ClusterView.id(topic.topicId()))
                 .toList();
-        return topics.onceKnown(names, ids).thenCompose(_ -> commitKnown(request, context));
+        var answer = topics.onceKnown(names, ids).thenCompose(_ -> commitKnown(request, context));
+        var authorizer = context.connection().authorizer();
+        if (!authorizer.isOn() || !request.memberId().isEmpty()) {
+            return answer;
+        }
+        // A commit without a member is a reset, or comes from a consumer that assigns its partitions itself.
+        return audited(
+                answer,
+                context,
+                status -> authorizer.changedRoutinely(
+                        context.client(), "GroupsService.CommitOffsets", request.groupId(), summary(request), status));
+    }
+
+    private Message summary(OffsetCommitRequestData request) {
+        var summary = CommitOffsetsRequest.newBuilder().setGroupId(request.groupId());
+        for (var topic : request.topics()) {
+            var name = partitions.name(topic.topicId(), topic.name()).orElse("");
+            for (var partition : topic.partitions()) {
+                summary.addOffsets(OffsetCommit.newBuilder()
+                        .setTopic(name)
+                        .setPartition(partition.partitionIndex())
+                        .setNextOffset(partition.committedOffset()));
+            }
+        }
+        return summary.build();
     }
 
     private static boolean isById(OffsetCommitRequestTopic topic) {
@@ -71,11 +123,11 @@ public final class OffsetCommitHandler {
         List<OffsetCommitResponsePartition> responses = new ArrayList<>();
         for (var topic : request.topics()) {
             var named = partitions.topic(topic.topicId(), topic.name());
-            var told = new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
-            answer.topics().add(told);
+            var entry = new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+            answer.topics().add(entry);
             for (var wanted : topic.partitions()) {
                 var response = new OffsetCommitResponsePartition().setPartitionIndex(wanted.partitionIndex());
-                told.partitions().add(response);
+                entry.partitions().add(response);
                 var offset = offset(named, wanted);
                 if (offset.isPresent()) {
                     offsets.add(offset.get());
@@ -130,14 +182,6 @@ public final class OffsetCommitHandler {
                     ? commit(calls, asConsumer)
                     : CompletableFuture.failedFuture(error);
         });
-    }
-
-    /// The member that a commit names. Only one without generation, member id and instance id is anonymous: a fenced
-    /// client may reset its generation and keep its ids.
-    public static Optional<ClassicRequest.Ref> committer(MemberId member, int generation, @Nullable String instance) {
-        return generation < 0 && member.value().isEmpty() && instance == null
-                ? Optional.empty()
-                : Optional.of(ClassicRequests.member(member, generation, instance));
     }
 
     private static CompletableFuture<GroupReply> commit(GroupCalls calls, GroupRequest.CommitOffsets asConsumer) {

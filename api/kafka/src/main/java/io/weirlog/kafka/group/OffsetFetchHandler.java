@@ -3,51 +3,112 @@ package io.weirlog.kafka.group;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.CommittedOffset;
 import io.weirlog.coordinator.group.GroupConfig;
-import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.ClusterView;
-import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.server.partition.TopicLookup;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
-/// Reads and deletes committed offsets.
-final class OffsetFetchHandler {
+/// Reads committed offsets. Topics are authorized in the response, because a request may ask for all of them.
+public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     /// From this version on a request names several groups.
     private static final int BATCHES_SINCE = 8;
 
-    private final TopicLookup topics;
-    private final PartitionLookup partitions;
-    private final GroupCalls groups;
-
-    OffsetFetchHandler(TopicLookup topics, PartitionLookup partitions, GroupCalls groups) {
-        this.topics = topics;
-        this.partitions = partitions;
-        this.groups = groups;
+    public OffsetFetchHandler(ServedBroker broker) {
+        super(broker, ApiKeys.OFFSET_FETCH, 1, 10, OffsetFetchResponse::new);
+        declares(Operation.DESCRIBE, ResourceType.GROUP);
+        declares(Operation.DESCRIBE, ResourceType.TOPIC);
     }
 
-    CompletableFuture<Reply> fetch(OffsetFetchRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> authorize(OffsetFetchRequestData request, RequestContext context) {
+        if (context.version() < BATCHES_SINCE) {
+            context.authorizer().require(Operation.DESCRIBE, ResourceType.GROUP, request.groupId());
+            return handle(request, context);
+        }
+        return filterItems(
+                request,
+                OffsetFetchRequestData::groups,
+                group -> context.authorizer().errorFor(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()),
+                OffsetFetchResponseData::groups,
+                (group, error) -> OffsetFetchResponse.groupError(group, Errors.forCode(error), context.version()),
+                allowed -> handle(allowed, context));
+    }
+
+    /// A topic that was asked for by name gets an error; others are left out. Only old versions have topics outside of
+    /// groups.
+    @Override
+    public void filterResponse(
+            OffsetFetchResponseData response, OffsetFetchRequestData request, RequestAuthorizer authorizer) {
+        if (request.topics() == null) {
+            response.setTopics(response.topics().stream()
+                    .filter(topic -> authorizer.sees(ResourceType.TOPIC, topic.name()))
+                    .toList());
+        } else {
+            response.topics().stream()
+                    .filter(topic -> !authorizer.may(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                    .flatMap(topic -> topic.partitions().stream())
+                    .forEach(partition -> partition
+                            .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
+                            .setCommittedLeaderEpoch(-1)
+                            .setMetadata(OffsetFetchResponse.NO_METADATA)
+                            .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+        }
+        var wantAll = request.groups().stream()
+                .filter(group -> group.topics() == null)
+                .map(OffsetFetchRequestGroup::groupId)
+                .collect(Collectors.toSet());
+        for (var group : response.groups()) {
+            if (wantAll.contains(group.groupId())) {
+                group.setTopics(group.topics().stream()
+                        .filter(topic -> partitions
+                                .name(topic.topicId(), topic.name())
+                                .filter(name -> authorizer.sees(ResourceType.TOPIC, name))
+                                .isPresent())
+                        .toList());
+            } else {
+                group.topics().forEach(topic -> hide(topic, authorizer));
+            }
+        }
+    }
+
+    private void hide(OffsetFetchResponseTopics topic, RequestAuthorizer authorizer) {
+        var refusal = partitions.errorFor(authorizer, Operation.DESCRIBE, topic.topicId(), topic.name());
+        if (refusal != Errors.NONE) {
+            topic.partitions()
+                    .forEach(partition -> partition
+                            .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
+                            .setCommittedLeaderEpoch(-1)
+                            .setMetadata(OffsetFetchResponse.NO_METADATA)
+                            .setErrorCode(refusal.code()));
+        }
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(OffsetFetchRequestData request, RequestContext context) {
         var version = context.version();
         var wanted = version < BATCHES_SINCE ? List.of(only(request)) : request.groups();
         var ids = wanted.stream()
@@ -62,11 +123,9 @@ final class OffsetFetchHandler {
 
     private CompletableFuture<Reply> fetchKnown(List<OffsetFetchRequestGroup> wanted, boolean stable, short version) {
         var found = wanted.stream().map(group -> fetch(group, stable, version)).toList();
-        return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> Reply.of(new OffsetFetchResponse.Builder(
-                                found.stream().map(CompletableFuture::join).toList())
-                        .build(version)
-                        .data()));
+        return Reply.whenAll(
+                found,
+                all -> new OffsetFetchResponse.Builder(all).build(version).data());
     }
 
     /// The one group of an older request, in the newer form.
@@ -179,39 +238,5 @@ final class OffsetFetchHandler {
                 .setCommittedLeaderEpoch(
                         offset.map(known -> known.leaderEpoch().orElse(-1)).orElse(-1))
                 .setMetadata(offset.map(CommittedOffset::note).orElse(OffsetFetchResponse.NO_METADATA));
-    }
-
-    CompletableFuture<Reply> delete(OffsetDeleteRequestData request, RequestContext context) {
-        var answer = new OffsetDeleteResponse.Builder();
-        var known = new LinkedHashMap<TopicPartition, String>();
-        for (var topic : request.topics()) {
-            for (var wanted : topic.partitions()) {
-                partitions
-                        .find(topic.name(), wanted.partitionIndex())
-                        .ifPresentOrElse(
-                                id -> known.put(id, topic.name()),
-                                () -> answer.addPartition(
-                                        topic.name(), wanted.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION));
-            }
-        }
-        if (known.isEmpty()) {
-            return Reply.now(answer.build().data());
-        }
-        var ids = new ArrayList<>(known.keySet());
-        return groups.ask(new GroupRequest.DeleteOffsets(new GroupId(request.groupId()), ids, false))
-                .thenApply(reply -> {
-                    var results =
-                            ((GroupReply.PartitionResults) reply).results().iterator();
-                    known.forEach((id, name) -> answer.addPartition(name, id.partition(), error(results.next())));
-                    return Reply.of(answer.build().data());
-                });
-    }
-
-    private static Errors error(Optional<GroupReply.Refused> refused) {
-        return refused.map(GroupReply.Refused::reason)
-                .map(reason -> reason == GroupError.GROUP_NOT_EMPTY
-                        ? Errors.GROUP_SUBSCRIBED_TO_TOPIC
-                        : GroupErrors.of(reason))
-                .orElse(Errors.NONE);
     }
 }

@@ -1,13 +1,13 @@
 package io.weirlog.kafka.network;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.weirlog.kafka.ServedApis;
-import io.weirlog.kafka.api.AnswerErrors;
+import io.weirlog.kafka.api.ApiHandler;
+import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.BoundedReader;
 import io.weirlog.kafka.api.Frame;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.kafka.api.ServedApi;
+import io.weirlog.kafka.api.RequestContext.Connection;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.log.LogSlice;
 import io.weirlog.server.request.ClientIdentity;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One request, from its bytes to those of its answer.
+/// One request, from its bytes to the bytes of its response.
 ///
 /// A message of a login may come bare, without the header of a request. It is answered in the same form, or not at all
 /// if the login fails.
@@ -43,8 +43,8 @@ final class Exchange {
     /// A fetch of about a hundred partitions. More would keep the thread from its other connections.
     private static final int IN_PLACE_BYTES_MAX = 4 << 10;
 
-    private final ServedApis apis;
-    private final ServedApi<?> api;
+    private final HandlerRegistry apis;
+    private final ApiHandler<?, ?> api;
     private final RequestHeaderData header;
     private final ByteBuffer body;
     private final boolean bare;
@@ -60,31 +60,31 @@ final class Exchange {
     /// @param throttle charged with what comes and goes
     record Encoding(ByteBufAllocator buffers, boolean tls, Executor thread, Throttle throttle) {}
 
-    /// What the connection has to do for a request.
-    sealed interface Outcome {
+    /// The connection's next step for a request.
+    sealed interface Result {
         /// @param error that is counted for it; `NONE` if it has none
-        record Answer(ResponseWriter.Encoded encoded, Errors error) implements Outcome {}
+        record Response(ResponseWriter.Encoded encoded, Errors error) implements Result {}
 
-        record Silence() implements Outcome {}
+        record None() implements Result {}
 
         /// The connection ends once this is sent.
-        record Farewell(Answer answer, String why) implements Outcome {}
+        record LastResponse(Response answer, String why) implements Result {}
 
-        record End(String why) implements Outcome {}
+        record Disconnect(String why) implements Result {}
 
-        /// Nobody is there any more who could get it.
+        /// Releases a response that will not be sent.
         default void drop() {
             switch (this) {
-                case Answer(var encoded, var _) -> encoded.release();
-                case Farewell(var answer, var _) -> answer.drop();
-                case Silence _, End _ -> {}
+                case Response(var encoded, var _) -> encoded.release();
+                case LastResponse(var answer, var _) -> answer.drop();
+                case None _, Disconnect _ -> {}
             }
         }
     }
 
     private Exchange(
-            ServedApis apis,
-            ServedApi<?> api,
+            HandlerRegistry apis,
+            ApiHandler<?, ?> api,
             RequestHeaderData header,
             ByteBuffer body,
             boolean bare,
@@ -103,7 +103,7 @@ final class Exchange {
     /// Reads the header of a request.
     ///
     /// @throws InvalidRequestException if it is none, or one that is not served, or not before a login
-    static Exchange open(Frame frame, ServedApis apis, LoginSession session, Encoding encoding) {
+    static Exchange open(Frame frame, HandlerRegistry apis, LoginSession session, Encoding encoding) {
         if (session.awaitsBareMessage()) {
             return bare(frame, apis, session, encoding);
         }
@@ -113,7 +113,7 @@ final class Exchange {
         var api = apis.find(header.requestApiKey())
                 .orElseThrow(() -> new InvalidRequestException(
                         "it asks for the API " + name(header.requestApiKey()) + ", which is not served"));
-        session.admit(api.key(), apis.guard());
+        session.admit(api.key(), apis.authorizer());
         if (api.serves(version)) {
             try {
                 header.read(new BoundedReader(bytes), api.key().requestHeaderVersion(version));
@@ -122,29 +122,24 @@ final class Exchange {
             }
         } else if (api.key() != ApiKeys.API_VERSIONS) {
             throw new InvalidRequestException("it asks for version " + version + " of " + api.key().name
-                    + "; served are " + api.from() + " to " + api.to());
+                    + "; the served versions are " + api.minVersion() + " to " + api.maxVersion());
         }
         var client = session.client(Objects.requireNonNullElse(header.clientId(), ""));
-        var context = context(frame, version, client, session, encoding);
+        var context = context(frame, version, client, new Connection(encoding.thread(), session, apis.authorizer()));
         return new Exchange(apis, api, header, bytes, false, context, encoding);
     }
 
-    private static Exchange bare(Frame frame, ServedApis apis, LoginSession session, Encoding encoding) {
+    private static Exchange bare(Frame frame, HandlerRegistry apis, LoginSession session, Encoding encoding) {
         var api = apis.find(ApiKeys.SASL_AUTHENTICATE.id)
-                .orElseThrow(() -> new InvalidRequestException("nobody can log in here"));
-        var context = context(frame, (short) 0, session.client(), session, encoding);
+                .orElseThrow(() -> new InvalidRequestException("this port serves no logins"));
+        var connection = new Connection(encoding.thread(), session, apis.authorizer());
+        var context = context(frame, (short) 0, session.client(), connection);
         return new Exchange(apis, api, new RequestHeaderData(), frame.buffer(), true, context, encoding);
     }
 
-    private static RequestContext context(
-            Frame frame, short version, ClientIdentity client, LoginSession session, Encoding encoding) {
+    private static RequestContext context(Frame frame, short version, ClientIdentity client, Connection connection) {
         return new RequestContext(
-                version,
-                client,
-                frame,
-                new RequestContext.Connection(encoding.thread(), session),
-                new CompletableFuture<>(),
-                new CompletableFuture<>());
+                version, client, frame, connection, new CompletableFuture<>(), new CompletableFuture<>());
     }
 
     /// What all versions of the header begin with.
@@ -160,10 +155,10 @@ final class Exchange {
         return ApiKeys.hasId(key) ? ApiKeys.forId(key).name : Short.toString(key);
     }
 
-    ServedApi.Course course() {
-        return api.course() == ServedApi.Course.ONE_BY_ONE_IN_PLACE && requestBytes > IN_PLACE_BYTES_MAX
-                ? ServedApi.Course.ONE_BY_ONE
-                : api.course();
+    Pipelining pipelining() {
+        return api.pipelining() == Pipelining.SERIAL_INLINE && requestBytes > IN_PLACE_BYTES_MAX
+                ? Pipelining.SERIAL
+                : api.pipelining();
     }
 
     ApiKeys key() {
@@ -185,29 +180,31 @@ final class Exchange {
     }
 
     /// Reads the body and has it answered. The future does not fail.
-    CompletableFuture<Outcome> answer() {
+    CompletableFuture<Result> answer() {
         AbstractRequest request;
         try {
             if (!api.serves(context.version())) {
-                return CompletableFuture.completedFuture(
-                        encoded(new Reply.Body(apis.unsupportedVersion()), (short) 0, Errors.UNSUPPORTED_VERSION));
+                return CompletableFuture.completedFuture(encoded(
+                        new Reply.Body(apis.versions().response(Errors.UNSUPPORTED_VERSION)),
+                        (short) 0,
+                        Errors.UNSUPPORTED_VERSION));
             }
             request = bare
                     ? login()
                     : AbstractRequest.parseRequest(api.key(), context.version(), new BoundedReader(body)).request;
         } catch (RuntimeException | Error e) {
             return CompletableFuture.completedFuture(
-                    new Outcome.End("its " + api.key().name + " request cannot be read: " + e));
+                    new Result.Disconnect("its " + api.key().name + " request cannot be read: " + e));
         }
         CompletableFuture<Reply> reply;
         try {
-            reply = api.answer(request.data(), context);
+            reply = apis.serve(api, request.data(), context);
         } catch (RuntimeException | Error e) {
             reply = CompletableFuture.failedFuture(e);
         }
         return reply.handle((given, failure) -> {
             delay = RequestQuota.charge(encoding.throttle(), context.client(), api.key(), requestBytes);
-            return failure == null ? outcome(request, given) : failed(request, failure);
+            return failure == null ? result(request, given) : failed(request, failure);
         });
     }
 
@@ -217,14 +214,14 @@ final class Exchange {
         return new SaslAuthenticateRequest(new SaslAuthenticateRequestData().setAuthBytes(message), (short) 0);
     }
 
-    private Outcome outcome(AbstractRequest request, Reply reply) {
+    private Result result(AbstractRequest request, Reply reply) {
         return switch (reply) {
-            case Reply.Silence() -> new Outcome.Silence();
-            case Reply.End(var why) -> new Outcome.End(why);
-            case Reply.Farewell(var message, var why) -> farewell(outcome(request, new Reply.Body(message)), why);
+            case Reply.None() -> new Result.None();
+            case Reply.Disconnect(var why) -> new Result.Disconnect(why);
+            case Reply.LastBody(var message, var why) -> last(result(request, new Reply.Body(message)), why);
             case Reply.Body body -> {
                 try {
-                    var error = AnswerErrors.first(body.message(), context.version());
+                    var error = api.firstError(body.message(), context.version());
                     yield encoded(body, context.version(), error);
                 } catch (RuntimeException e) {
                     body.slices().forEach(LogSlice::close);
@@ -237,19 +234,21 @@ final class Exchange {
         };
     }
 
-    private static Outcome farewell(Outcome last, String why) {
-        return last instanceof Outcome.Answer answer ? new Outcome.Farewell(answer, why) : new Outcome.End(why);
+    private static Result last(Result last, String why) {
+        return last instanceof Result.Response answer
+                ? new Result.LastResponse(answer, why)
+                : new Result.Disconnect(why);
     }
 
-    private Outcome encoded(Reply.Body body, short version, Errors error) {
+    private Result encoded(Reply.Body body, short version, Errors error) {
         delay = RequestQuota.longer(delay, RequestQuota.charge(encoding.throttle(), context.client(), body.message()));
         if (!delay.isZero()) {
-            RequestQuota.tell(body.message(), version, delay);
+            api.setThrottleTime(body.message(), version, delay);
         }
         if (bare) {
             return body.message() instanceof SaslAuthenticateResponseData login && error == Errors.NONE
-                    ? new Outcome.Answer(ResponseWriter.bare(encoding.buffers(), login.authBytes()), error)
-                    : new Outcome.End("it could not log in");
+                    ? new Result.Response(ResponseWriter.bare(encoding.buffers(), login.authBytes()), error)
+                    : new Result.Disconnect("it could not log in");
         }
         var encoded = ResponseWriter.write(
                 encoding.buffers(),
@@ -258,20 +257,20 @@ final class Exchange {
                 api.key().responseHeaderVersion(version),
                 body,
                 version);
-        return new Outcome.Answer(encoded, error);
+        return new Result.Response(encoded, error);
     }
 
-    /// The request's own form of an error, for all that was asked.
-    private Outcome failed(AbstractRequest request, Throwable failure) {
+    /// Returns the API's error response for the whole request.
+    private Result failed(AbstractRequest request, Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        var error = told(cause);
+        var error = clientError(cause);
         if (cause instanceof Error) {
             // Memory is short, or a file cannot be read: another answer may fail too. Clients ask again.
-            return new Outcome.End("its " + api.key().name + " request failed: " + cause);
+            return new Result.Disconnect("its " + api.key().name + " request failed: " + cause);
         }
         if (api.key() == ApiKeys.PRODUCE && error instanceof UnknownServerException) {
             // Some batches may be in the log. Producers take this error for final, and ask again if they hear nothing.
-            return new Outcome.End("its Produce request failed: " + error.getMessage());
+            return new Result.Disconnect("its Produce request failed: " + error.getMessage());
         }
         try {
             var answer = request.getErrorResponse(error);
@@ -279,14 +278,14 @@ final class Exchange {
                 return encoded(new Reply.Body(answer.data()), context.version(), Errors.forException(error));
             }
         } catch (RuntimeException | Error e) {
-            LOG.debug("no error could be told to {} for its {} request", context.client(), api.key().name, e);
+            LOG.debug("no error response could be sent to {} for its {} request", context.client(), api.key().name, e);
         }
-        return new Outcome.End("its " + api.key().name + " request failed: " + error.getMessage());
+        return new Result.Disconnect("its " + api.key().name + " request failed: " + error.getMessage());
     }
 
-    private ApiException told(Throwable cause) {
-        if (cause instanceof ApiException meant) {
-            return meant;
+    private ApiException clientError(Throwable cause) {
+        if (cause instanceof ApiException expected) {
+            return expected;
         }
         apis.failures().report(context.client(), api.key(), cause);
         return cause instanceof UncheckedIOException

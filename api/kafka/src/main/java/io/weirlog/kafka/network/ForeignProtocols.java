@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Names those who come to the port without speaking Kafka's protocol.
+/// Recognises clients that speak another protocol than Kafka's.
 ///
-/// A request begins with its length. What other protocols begin with would be a length beyond every bound.
+/// A request begins with its length. The first bytes of other protocols would be a length beyond every limit.
 final class ForeignProtocols {
     private static final int TLS_HANDSHAKE = 0x1603;
     private static final List<String> HTTP_METHODS =
@@ -15,7 +15,7 @@ final class ForeignProtocols {
 
     private ForeignProtocols() {}
 
-    /// What sends these four bytes in the place of a length.
+    /// Explains an invalid length, for the log.
     static String describe(int length, int lengthMax) {
         if (length >>> 16 == TLS_HANDSHAKE) {
             return "it speaks TLS, but tls.mode is off here";
@@ -29,6 +29,6 @@ final class ForeignProtocols {
         }
         return length > lengthMax
                 ? "it announces a request of " + length + " bytes, more than max.request.bytes, " + lengthMax
-                : "it announces a request of " + length + " bytes, too few for any";
+                : "it announces a request of " + length + " bytes, less than a request header";
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts what comes over one connection into requests. Used by the connection's thread.
+/// Splits the bytes of one connection into requests. Used by the connection's thread.
 ///
 /// ```
 /// request   length of the rest (4 bytes) | API (2) | version (2) | correlation id (4) | …
@@ -75,7 +75,7 @@ public final class FrameReader {
         record NoRoom() implements Next {}
 
         /// No client of Kafka's sends that.
-        record Nonsense(String what) implements Next {}
+        record Invalid(String what) implements Next {}
     }
 
     /// @param memory what requests may hold
@@ -128,7 +128,7 @@ public final class FrameReader {
             measured = true;
             var problem = lengthProblem();
             if (problem.isPresent()) {
-                return new Next.Nonsense(problem.get());
+                return new Next.Invalid(problem.get());
             }
         }
         if (gathering == null) {
@@ -137,7 +137,7 @@ public final class FrameReader {
                     return INCOMPLETE;
                 }
                 if (peekApiKey() != ApiKeys.PRODUCE.id) {
-                    return new Next.Nonsense(ForeignProtocols.describe(frameBytes, sizes.bytesMax()));
+                    return new Next.Invalid(ForeignProtocols.describe(frameBytes, sizes.bytesMax()));
                 }
             }
             if (!takeRoom()) {

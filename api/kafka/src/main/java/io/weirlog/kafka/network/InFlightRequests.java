@@ -1,7 +1,7 @@
 package io.weirlog.kafka.network;
 
-import io.weirlog.kafka.api.ServedApi.Course;
-import io.weirlog.kafka.network.Exchange.Outcome;
+import io.weirlog.kafka.api.ApiHandler.Pipelining;
+import io.weirlog.kafka.network.Exchange.Result;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -9,25 +9,25 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of one connection that are being answered: which may join them, and whose answer is next. Used by the
-/// connection's thread.
+/// The requests of one connection that are in flight. It decides whether another may start, and releases the responses
+/// in order. Used by the connection's thread.
 final class InFlightRequests {
     /// Of those that may be served at the same time.
-    private static final int UNDER_WAY_MAX = 32;
+    private static final int IN_FLIGHT_MAX = 32;
 
     /// Not answered yet, or behind one that is not; in the order of the requests.
-    private final Deque<Turn> waiting = new ArrayDeque<>();
+    private final Deque<Entry> waiting = new ArrayDeque<>();
     /// Answers that the network has not taken yet.
     private int unsent;
     /// Of all that is waiting or unsent.
-    private Course course = Course.ONE_BY_ONE;
+    private Pipelining pipelining = Pipelining.SERIAL;
 
     /// One request, and what became of it.
-    static final class Turn {
+    static final class Entry {
         private final Exchange exchange;
-        private @Nullable Outcome outcome;
+        private @Nullable Result result;
 
-        private Turn(Exchange exchange) {
+        private Entry(Exchange exchange) {
             this.exchange = exchange;
         }
 
@@ -46,17 +46,17 @@ final class InFlightRequests {
 
     boolean mayBegin(Exchange exchange) {
         return isFree()
-                || (course == Course.TOGETHER
-                        && exchange.course() == Course.TOGETHER
-                        && waiting.size() + unsent < UNDER_WAY_MAX);
+                || (pipelining == Pipelining.PIPELINED
+                        && exchange.pipelining() == Pipelining.PIPELINED
+                        && waiting.size() + unsent < IN_FLIGHT_MAX);
     }
 
     /// To be called if it may.
-    Turn begin(Exchange exchange) {
-        var turn = new Turn(exchange);
-        waiting.add(turn);
-        course = exchange.course();
-        return turn;
+    Entry begin(Exchange exchange) {
+        var entry = new Entry(exchange);
+        waiting.add(entry);
+        pipelining = exchange.pipelining();
+        return entry;
     }
 
     /// Whether a message of a login is being answered. It is alone then.
@@ -66,18 +66,18 @@ final class InFlightRequests {
         return api == ApiKeys.SASL_HANDSHAKE || api == ApiKeys.SASL_AUTHENTICATE;
     }
 
-    void answered(Turn turn, Outcome outcome) {
-        turn.outcome = outcome;
+    void answered(Entry entry, Result result) {
+        entry.result = result;
     }
 
-    /// The next outcome that no earlier request holds back.
-    Optional<Outcome> next() {
+    /// The next result that no earlier request holds back.
+    Optional<Result> next() {
         var first = waiting.peek();
-        if (first == null || first.outcome == null) {
+        if (first == null || first.result == null) {
             return Optional.empty();
         }
         waiting.remove();
-        return Optional.of(first.outcome);
+        return Optional.of(first.result);
     }
 
     /// An answer is written.
@@ -93,20 +93,20 @@ final class InFlightRequests {
     /// Ends what any of them waits for.
     void hurry() {
         // Some are answered at once, which changes the queue.
-        List.copyOf(waiting).forEach(turn -> turn.exchange.context().hurry().complete(null));
+        List.copyOf(waiting).forEach(entry -> entry.exchange.context().hurry().complete(null));
     }
 
     /// Ends all waiting: the connection ends.
     void stop() {
-        List.copyOf(waiting).forEach(turn -> turn.exchange.context().stop());
+        List.copyOf(waiting).forEach(entry -> entry.exchange.context().stop());
     }
 
     /// The connection has ended: whatever is answered is dropped.
     void end() {
         stop();
-        for (var turn : waiting) {
-            if (turn.outcome != null) {
-                turn.outcome.drop();
+        for (var entry : waiting) {
+            if (entry.result != null) {
+                entry.result.drop();
             }
         }
         waiting.clear();

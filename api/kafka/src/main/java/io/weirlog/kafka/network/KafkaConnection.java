@@ -8,10 +8,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
-import io.weirlog.kafka.api.ServedApi.Course;
+import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.auth.LoginSession;
-import io.weirlog.kafka.network.Exchange.Outcome;
-import io.weirlog.kafka.network.InFlightRequests.Turn;
+import io.weirlog.kafka.network.Exchange.Result;
 import io.weirlog.log.DamagedLogException;
 import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// One connection of a client, whose requests are answered in their order. All here happens on the connection's thread.
 ///
 /// ```
-/// arriving --whole--> next --its turn--> under way --it and all before it are answered--> unsent --> gone
+/// arriving --whole--> next --may start--> in flight --it and all before it are answered--> unsent --> gone
 /// ```
 ///
 /// While a request waits for its turn, or for memory, nothing more is read: the network holds back what the client
@@ -52,7 +51,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final Exchange.Encoding encoding;
     private final QuotaPause pause;
 
-    private final InFlightRequests turns = new InFlightRequests();
+    private final InFlightRequests inFlight = new InFlightRequests();
     private @Nullable Exchange next;
     private boolean lacksRoom;
     private boolean proceeding;
@@ -64,7 +63,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /// The node is about to stop: no more requests are taken.
     record Drain() {}
 
-    /// @param connected is told what the client says and proves of itself
+    /// @param connected gets the client's id and principal
     KafkaConnection(
             KafkaListener port,
             LoginSession session,
@@ -83,10 +82,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        var intervalNanos = port.timing().lookInterval().toNanos();
-        var looking = context.executor()
-                .scheduleWithFixedDelay(() -> look(context), intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
-        var _ = context.channel().closeFuture().addListener(_ -> looking.cancel(false));
+        var intervalNanos = port.timing().checkInterval().toNanos();
+        var checks = context.executor()
+                .scheduleWithFixedDelay(
+                        () -> checkTimeouts(context), intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+        var _ = context.channel().closeFuture().addListener(_ -> checks.cancel(false));
     }
 
     @Override
@@ -118,10 +118,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             proceeding = false;
         }
         if (next != null) {
-            turns.hurry();
+            inFlight.hurry();
         }
         context.channel().config().setAutoRead(next == null && !readsNothing());
-        if (drains && next == null && turns.isFree()) {
+        if (drains && next == null && inFlight.isFree()) {
             var _ = context.close();
         }
     }
@@ -131,7 +131,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (next != null || readsNothing()) {
             return next;
         }
-        frames.expect(session.expected());
+        frames.expect(expectedFrame());
         switch (frames.next(clock.nanoTime())) {
             case FrameReader.Next.Whole(var frame) -> {
                 try {
@@ -144,9 +144,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             }
             case FrameReader.Next.Incomplete() -> {}
             case FrameReader.Next.NoRoom() -> awaitRoom(context);
-            case FrameReader.Next.Nonsense(var what) -> end(context, what);
+            case FrameReader.Next.Invalid(var what) -> end(context, what);
         }
         return next;
+    }
+
+    private FrameReader.Expected expectedFrame() {
+        if (session.awaitsBareMessage()) {
+            return FrameReader.Expected.BARE_MESSAGE;
+        }
+        return session.needsLogin() ? FrameReader.Expected.REQUEST_BEFORE_LOGIN : FrameReader.Expected.REQUEST;
     }
 
     private void awaitRoom(ChannelHandlerContext context) {
@@ -167,7 +174,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /// Behind a message of a login nothing is read before its answer: who the client is, and what form its next message
     /// has, follow from that.
     private boolean readsNothing() {
-        return ended || drains || lacksRoom || holdsBack() || turns.isLoggingIn();
+        return ended || drains || lacksRoom || holdsBack() || inFlight.isLoggingIn();
     }
 
     /// A request that holds memory already is read to its end, and served: it would keep that from others.
@@ -176,59 +183,59 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean mayBegin(ChannelHandlerContext context, Exchange exchange) {
-        if (exchange.course() == Course.TOGETHER && port.hasNoRoomForAppends(session.client())) {
+        if (exchange.pipelining() == Pipelining.PIPELINED && port.hasNoRoomForAppends(session.client())) {
             awaitRoom(context);
             return false;
         }
-        return turns.mayBegin(exchange);
+        return inFlight.mayBegin(exchange);
     }
 
     private void begin(ChannelHandlerContext context, Exchange exchange) {
-        var turn = turns.begin(exchange);
+        var entry = inFlight.begin(exchange);
         port.meters().received(exchange.context().frame());
         if (drains) {
             exchange.context().stop();
         }
-        switch (exchange.course()) {
-            case TOGETHER, ONE_BY_ONE_IN_PLACE -> serve(context, turn);
-            case ONE_BY_ONE -> {
+        switch (exchange.pipelining()) {
+            case PIPELINED, SERIAL_INLINE -> serve(context, entry);
+            case SERIAL -> {
                 try {
-                    port.executor().execute(() -> serve(context, turn));
+                    port.executor().execute(() -> serve(context, entry));
                 } catch (RejectedExecutionException e) {
-                    answered(context, turn, new Outcome.End("the node stops"));
+                    answered(context, entry, new Result.Disconnect("the node is stopping"));
                 } catch (OutOfMemoryError e) {
-                    answered(context, turn, new Outcome.End("no thread can be started: " + e));
+                    answered(context, entry, new Result.Disconnect("no thread can be started: " + e));
                 }
             }
         }
     }
 
     /// Any thread.
-    private void serve(ChannelHandlerContext context, Turn turn) {
-        var _ = turn.exchange().answer().thenAccept(outcome -> {
+    private void serve(ChannelHandlerContext context, InFlightRequests.Entry entry) {
+        var _ = entry.exchange().answer().thenAccept(result -> {
             if (context.executor().inEventLoop()) {
-                answered(context, turn, outcome);
+                answered(context, entry, result);
                 return;
             }
             try {
-                context.executor().execute(() -> answered(context, turn, outcome));
+                context.executor().execute(() -> answered(context, entry, result));
             } catch (RejectedExecutionException e) {
-                LOG.debug("not answered, for the node stops", e);
-                turn.exchange().context().frame().letGo();
-                outcome.drop();
+                LOG.debug("a response was dropped because the node is stopping", e);
+                entry.exchange().context().frame().letGo();
+                result.drop();
             }
         });
     }
 
-    private void answered(ChannelHandlerContext context, Turn turn, Outcome outcome) {
-        port.meters().answered(turn.exchange(), outcome);
-        turn.exchange().context().frame().letGo();
+    private void answered(ChannelHandlerContext context, InFlightRequests.Entry entry, Result result) {
+        port.meters().answered(entry.exchange(), result);
+        entry.exchange().context().frame().letGo();
         if (ended) {
-            outcome.drop();
+            result.drop();
             return;
         }
-        turns.answered(turn, outcome);
-        var delay = turn.exchange().delay();
+        inFlight.answered(entry, result);
+        var delay = entry.exchange().delay();
         if (!delay.isZero()) {
             pause.begin(context, delay, () -> proceed(context));
         }
@@ -243,19 +250,19 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /// Writes the answers that no earlier request holds back.
     private void send(ChannelHandlerContext context) {
         var wrote = false;
-        for (var outcome = turns.next(); outcome.isPresent(); outcome = turns.next()) {
-            switch (outcome.get()) {
-                case Outcome.Answer(var encoded, var _) -> {
+        for (var result = inFlight.next(); result.isPresent(); result = inFlight.next()) {
+            switch (result.get()) {
+                case Result.Response(var encoded, var _) -> {
                     write(context, encoded);
                     wrote = true;
                 }
-                case Outcome.Farewell(var answer, var why) -> {
+                case Result.LastResponse(var answer, var why) -> {
                     write(context, answer.encoded());
                     end(context, why);
                     return;
                 }
-                case Outcome.Silence() -> {}
-                case Outcome.End(var why) -> {
+                case Result.None() -> {}
+                case Result.Disconnect(var why) -> {
                     end(context, why);
                     return;
                 }
@@ -269,7 +276,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private void write(ChannelHandlerContext context, ResponseWriter.Encoded encoded) {
         port.meters().sent(encoded);
         var parts = encoded.parts();
-        turns.sending();
+        inFlight.sending();
         // Whatever followed a part that is missing would be taken for its rest.
         parts.subList(0, parts.size() - 1)
                 .forEach(part -> context.write(part).addListener((ChannelFutureListener) sent -> {
@@ -278,7 +285,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                     }
                 }));
         var _ = context.write(parts.getLast()).addListener((ChannelFutureListener) sent -> {
-            turns.sent();
+            inFlight.sent();
             changedNanos = clock.nanoTime();
             if (sent.isSuccess()) {
                 proceed(context);
@@ -292,32 +299,32 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         // The parts behind the one that failed get the same cause.
         if (!lostAnswer && DamagedLogException.isCauseOf(failure)) {
             lostAnswer = true;
-            port.tell(session.client(), "its answer could not be finished: " + failure.getMessage());
+            port.logDisconnect(session.client(), "its answer could not be finished: " + failure.getMessage());
         }
         var _ = context.close();
     }
 
     /// Ends connections with which nothing happens any more.
-    private void look(ChannelHandlerContext context) {
+    private void checkTimeouts(ChannelHandlerContext context) {
         var nowNanos = clock.nanoTime();
         var unchangedNanos = nowNanos - changedNanos;
         if (!holdsBack() && frames.isLate(nowNanos)) {
-            port.tell(session.client(), "it began a request that did not arrive in time");
+            port.logDisconnect(session.client(), "it began a request that did not arrive in time");
             var _ = context.close();
         } else if (session.isLate()) {
-            port.tell(session.client(), "it did not log in in time");
+            port.logDisconnect(session.client(), "it did not log in in time");
             var _ = context.close();
-        } else if (turns.hasUnsent() && unchangedNanos > UNREAD_NANOS_MAX) {
-            port.tell(session.client(), "it does not read its answers");
+        } else if (inFlight.hasUnsent() && unchangedNanos > UNREAD_NANOS_MAX) {
+            port.logDisconnect(session.client(), "it does not read its answers");
             var _ = context.close();
-        } else if (turns.isFree() && unchangedNanos > IDLE_NANOS_MAX) {
+        } else if (inFlight.isFree() && unchangedNanos > IDLE_NANOS_MAX) {
             var _ = context.close();
         }
     }
 
-    /// Tells why, sends what was answered before, and closes.
+    /// Logs the reason, sends the earlier responses, and closes.
     private void end(ChannelHandlerContext context, String why) {
-        port.tell(session.client(), why);
+        port.logDisconnect(session.client(), why);
         finish();
         var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
@@ -330,14 +337,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             next.context().frame().release();
             next = null;
         }
-        turns.end();
+        inFlight.end();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof Drain) {
             drains = true;
-            turns.stop();
+            inFlight.stop();
             proceed(context);
         } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             session.secured(context.pipeline().get(SslHandler.class).engine().getSession());
@@ -357,7 +364,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         var refused = TlsFailure.of(failure);
         if (refused.isPresent()) {
-            port.tell(session.client(), refused.get().message());
+            port.logDisconnect(session.client(), refused.get().message());
         } else if (failure instanceof IOException) {
             LOG.debug("the connection of {} broke", session.client(), failure);
         } else {

@@ -9,7 +9,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.weirlog.kafka.ServedApis;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.LogRateLimiter;
@@ -21,7 +20,6 @@ import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle;
-import io.weirlog.server.security.Authorizer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -38,54 +36,51 @@ public final class KafkaListener implements ClientListener {
     private static final int BACKLOG = 1024;
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
-    private final Answering answering;
-    private final Bounds bounds;
+    private final Dependencies dependencies;
+    private final Limits limits;
     private final Optional<SslContext> tls;
     private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel listening;
     private volatile boolean drains;
 
-    /// What answers requests.
+    /// The handlers, and what they run with.
     ///
     /// @param listener the port's name in the list of clients and in the audit trail
     /// @param executor for requests whose handlers may block
     /// @param login how clients are let in
-    public record Answering(
-            String listener, ServedApis apis, Executor executor, PortMeters meters, LoginSession.Terms login) {
-        public static Answering of(ServedBroker broker) {
-            var mode = broker.config().network().auth().mode();
-            return of(broker, broker.guard(), mode);
-        }
-
-        /// @param guard says who may do what
+    public record Dependencies(
+            String listener,
+            HandlerRegistry apis,
+            Executor executor,
+            PortMeters meters,
+            LoginSession.Dependencies login) {
         /// @param mode whether clients have to log in
-        public static Answering of(ServedBroker broker, Authorizer guard, AuthMode mode) {
+        public static Dependencies of(ServedBroker broker, HandlerRegistry apis, AuthMode mode) {
             var means = broker.means();
-            var login = new LoginSession.Terms(
+            var login = new LoginSession.Dependencies(
                     broker.logins(), mode, () -> broker.topics().image().access(), means.clock());
-            var apis = ServedApis.of(broker, guard);
             var meters = new PortMeters(apis, means.requests(), means.meters(), broker.listener());
-            return new Answering(broker.listener(), apis, means.executor(), meters, login);
+            return new Dependencies(broker.listener(), apis, means.executor(), meters, login);
         }
     }
 
-    /// What clients may take.
+    /// The limits of clients.
     ///
     /// @param connections counts those of all ports for clients
     /// @param memory what requests hold from their first byte to their answer
     /// @param appends what batches hold that are not appended yet, those of other ports among them
     /// @param throttle charged for each request
     /// @param timing for the time limits of connections
-    public record Bounds(
+    public record Limits(
             ClientConnections connections,
             RequestMemory memory,
             RequestMemory appends,
             RequestSizes sizes,
             Throttle throttle,
             Timing timing) {
-        public static Bounds of(ServedBroker broker) {
-            return new Bounds(
+        public static Limits of(ServedBroker broker) {
+            return new Limits(
                     broker.bounds().connections(),
                     broker.bounds().requests(),
                     broker.bounds().appends(),
@@ -95,8 +90,8 @@ public final class KafkaListener implements ClientListener {
         }
     }
 
-    /// @param lookInterval how often each connection checks its time limits; real time, whatever the clock says
-    public record Timing(ReplicationClock clock, Duration lookInterval) {
+    /// @param checkInterval how often each connection checks its time limits; real time, whatever the clock says
+    public record Timing(ReplicationClock clock, Duration checkInterval) {
         public static final Timing SYSTEM = new Timing(ReplicationClock.SYSTEM, Duration.ofSeconds(5));
     }
 
@@ -105,12 +100,12 @@ public final class KafkaListener implements ClientListener {
     public KafkaListener(
             ServerBootstrap bootstrap,
             InetSocketAddress address,
-            Answering answering,
-            Bounds bounds,
+            Dependencies dependencies,
+            Limits limits,
             Optional<SslContext> tls)
             throws IOException {
-        this.answering = answering;
-        this.bounds = bounds;
+        this.dependencies = dependencies;
+        this.limits = limits;
         this.tls = tls;
         var bound = bootstrap
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -129,16 +124,16 @@ public final class KafkaListener implements ClientListener {
     private final class Connections extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            var client = ClientIdentity.at(answering.listener(), Optional.ofNullable(channel.remoteAddress()));
-            switch (bounds.connections().tryEnter(client)) {
+            var client = ClientIdentity.at(dependencies.listener(), Optional.ofNullable(channel.remoteAddress()));
+            switch (limits.connections().tryEnter(client)) {
                 case ClientConnections.Entry.Open(var leave) -> {
                     var _ = channel.closeFuture().addListener(_ -> leave.run());
-                    var connected = bounds.connections().clients().enter(client);
+                    var connected = limits.connections().clients().enter(client);
                     var _ = channel.closeFuture().addListener(_ -> connected.leave());
                     begin(channel, client, connected);
                 }
                 case ClientConnections.Entry.Refused(var leave) -> {
-                    // There are no words for it in this protocol.
+                    // The protocol has no error for this.
                     leave.run();
                     var _ = channel.close();
                 }
@@ -153,9 +148,9 @@ public final class KafkaListener implements ClientListener {
             meters().connected();
             var _ = channel.closeFuture().addListener(_ -> meters().disconnected());
             if (drains) {
-                var _ = channel.close(); // It came while the others were told.
+                var _ = channel.close(); // It connected while the others were being drained.
             }
-            var frames = new FrameReader(bounds.sizes(), bounds.memory(), Optional.of(client), channel.alloc());
+            var frames = new FrameReader(limits.sizes(), limits.memory(), Optional.of(client), channel.alloc());
             tls.ifPresentOrElse(
                     context ->
                             channel.pipeline().addLast(context.newHandler(channel.alloc()), new ChunkedWriteHandler()),
@@ -166,42 +161,42 @@ public final class KafkaListener implements ClientListener {
             channel.pipeline()
                     .addLast(new KafkaConnection(
                             KafkaListener.this,
-                            new LoginSession(answering.login(), tls.isPresent(), client),
+                            new LoginSession(dependencies.login(), tls.isPresent(), client),
                             connected,
                             frames,
                             new Exchange.Encoding(
-                                    channel.alloc(), tls.isPresent(), channel.eventLoop(), bounds.throttle())));
+                                    channel.alloc(), tls.isPresent(), channel.eventLoop(), limits.throttle())));
         }
     }
 
-    public ServedApis apis() {
-        return answering.apis();
+    public HandlerRegistry apis() {
+        return dependencies.apis();
     }
 
     Executor executor() {
-        return answering.executor();
+        return dependencies.executor();
     }
 
     PortMeters meters() {
-        return answering.meters();
+        return dependencies.meters();
     }
 
     Timing timing() {
-        return bounds.timing();
+        return limits.timing();
     }
 
-    /// There is no word in this protocol for a broker that has too much to do: it reads no more appends meanwhile.
+    /// The protocol has no error for an overloaded broker, so the port stops reading appends instead.
     boolean hasNoRoomForAppends(ClientIdentity client) {
-        return bounds.appends().isFull(Optional.of(client));
+        return limits.appends().isFull(Optional.of(client));
     }
 
-    /// Says in the log why a client was disconnected; not of each, where there are many.
-    void tell(ClientIdentity client, String why) {
+    /// Logs why a client was disconnected, at most once a minute.
+    void logDisconnect(ClientIdentity client, String why) {
         var leftOut = budget.take(timing().clock().nanoTime());
         if (leftOut.isPresent()) {
             LOG.warn(
-                    "{} was disconnected from the port for Kafka's clients: {}; {} more were since the last time that"
-                            + " this was told, and the next ones are not told of for {} s",
+                    "{} was disconnected from the Kafka port: {}; {} earlier disconnects were not logged, and none are for"
+                            + " the next {} s",
                     client,
                     why.replaceAll("\\p{Cntrl}", "?"),
                     leftOut.getAsLong(),
@@ -219,7 +214,7 @@ public final class KafkaListener implements ClientListener {
         listening.config().setAutoRead(true);
     }
 
-    /// Each connection closes when what came over it is answered: that is how clients are told.
+    /// Each connection closes once its requests are answered. The protocol has no other way to notify clients.
     @Override
     public void drain(Duration grace) {
         drains = true;

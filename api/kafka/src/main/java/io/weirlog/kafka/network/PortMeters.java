@@ -4,8 +4,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.weirlog.kafka.ServedApis;
 import io.weirlog.kafka.api.Frame;
+import io.weirlog.kafka.network.Exchange.Result;
 import io.weirlog.server.metrics.MethodMonitor;
 import io.weirlog.server.metrics.RequestMonitor;
 import java.util.EnumMap;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class PortMeters implements AutoCloseable {
     private static final String PROTOCOL = "kafka";
     /// Fetches and members of groups wait as long as their clients let them, and slow appends are logged one by one.
-    private static final Set<ApiKeys> SLOW_IS_NOT_TOLD =
+    private static final Set<ApiKeys> SLOW_IS_NOT_LOGGED =
             Set.of(ApiKeys.FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP, ApiKeys.PRODUCE);
 
     private final MeterRegistry registry;
@@ -31,12 +31,12 @@ public final class PortMeters implements AutoCloseable {
     private final List<Meter> meters;
 
     /// @param listener tells the ports of one broker apart
-    public PortMeters(ServedApis apis, RequestMonitor requests, MeterRegistry registry, String listener) {
+    public PortMeters(HandlerRegistry apis, RequestMonitor requests, MeterRegistry registry, String listener) {
         this.registry = registry;
-        apis.rows()
+        apis.all()
                 .forEach(api -> methods.put(
                         api.key(),
-                        requests.method(PROTOCOL + "/" + api.key().name, !SLOW_IS_NOT_TOLD.contains(api.key()))));
+                        requests.method(PROTOCOL + "/" + api.key().name, !SLOW_IS_NOT_LOGGED.contains(api.key()))));
         this.received = Counter.builder("weirlog.kafka.received.bytes")
                 .description("Requests of Kafka's clients")
                 .tag("listener", listener)
@@ -68,20 +68,20 @@ public final class PortMeters implements AutoCloseable {
         sent.increment(answer.bytes());
     }
 
-    void answered(Exchange exchange, Exchange.Outcome outcome) {
+    void answered(Exchange exchange, Result result) {
         var watch = methods.get(exchange.key());
         if (watch != null) {
-            watch.answered(exchange.context().client(), code(outcome), exchange.ageNanos());
+            watch.answered(exchange.context().client(), code(result), exchange.ageNanos());
         }
     }
 
-    private static String code(Exchange.Outcome outcome) {
-        var error = switch (outcome) {
-            case Exchange.Outcome.Answer(var _, var told) -> told;
-            case Exchange.Outcome.Farewell(var answer, var _) -> answer.error();
-            case Exchange.Outcome.Silence() -> Errors.NONE;
+    private static String code(Result result) {
+        var error = switch (result) {
+            case Result.Response(var _, var reported) -> reported;
+            case Result.LastResponse(var answer, var _) -> answer.error();
+            case Result.None() -> Errors.NONE;
             // So clients name it, too.
-            case Exchange.Outcome.End _ -> Errors.NETWORK_EXCEPTION;
+            case Result.Disconnect _ -> Errors.NETWORK_EXCEPTION;
         };
         return error == Errors.NONE ? "OK" : error.name();
     }

@@ -8,12 +8,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// The time for which a connection waits whose client is beyond a quota. Used by the connection's thread.
+/// Pauses a connection whose client has exceeded a quota. Used by the connection's thread.
 ///
-/// It looks around once a second: the quota may have been raised, or the client gone. The latter shows only when
-/// something is read.
+/// It checks once a second whether the quota was raised or the client has disconnected. Only a read reveals the latter.
 final class QuotaPause {
-    private static final long LOOK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final Throttle throttle;
     private final Supplier<ClientIdentity> client;
@@ -41,16 +40,16 @@ final class QuotaPause {
         endNanos = clock.nanoTime() + delay.toNanos();
         if (!on) {
             on = true;
-            lookLater(context, over, delay.toNanos());
+            checkLater(context, over, delay.toNanos());
         }
     }
 
-    private void lookLater(ChannelHandlerContext context, Runnable over, long leftNanos) {
+    private void checkLater(ChannelHandlerContext context, Runnable over, long leftNanos) {
         var _ = context.executor()
-                .schedule(() -> look(context, over), Math.min(leftNanos, LOOK_NANOS_MAX), TimeUnit.NANOSECONDS);
+                .schedule(() -> check(context, over), Math.min(leftNanos, CHECK_NANOS_MAX), TimeUnit.NANOSECONDS);
     }
 
-    private void look(ChannelHandlerContext context, Runnable over) {
+    private void check(ChannelHandlerContext context, Runnable over) {
         if (!context.channel().isActive()) {
             return;
         }
@@ -66,6 +65,6 @@ final class QuotaPause {
         if (frames.hasLittle()) {
             context.read();
         }
-        lookLater(context, over, leftNanos);
+        checkLater(context, over, leftNanos);
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.kafka.network;
 
-import io.weirlog.kafka.api.AnswerErrors;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.request.ClientIdentity;
@@ -9,12 +8,11 @@ import java.time.Duration;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// Charges clients for their requests. The answer tells how long the client has to wait, and its connection is not read
-/// for that time (KIP-219): clients that wait by themselves have nothing under way that could time out.
+/// Charges clients for their requests. The response carries the throttle time, and the connection is not read for that
+/// time (KIP-219). A client that waits by itself then has no request in flight that could time out.
 public final class RequestQuota {
     private RequestQuota() {}
 
@@ -68,15 +66,5 @@ public final class RequestQuota {
 
     static Duration longer(Duration one, Duration other) {
         return one.compareTo(other) > 0 ? one : other;
-    }
-
-    /// Versions of an answer that have no field for it leave it out.
-    static void tell(ApiMessage answer, short version, Duration delay) {
-        int millis = (int) Math.max(1, delay.toMillis());
-        switch (answer) {
-            case ProduceResponseData produced -> produced.setThrottleTimeMs(millis);
-            case FetchResponseData fetched -> fetched.setThrottleTimeMs(millis);
-            default -> AnswerErrors.response(answer, version).maybeSetThrottleTimeMs(millis);
-        }
     }
 }

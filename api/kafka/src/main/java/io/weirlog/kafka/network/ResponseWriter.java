@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Encodes an answer into parts that a connection writes one after the other. Slices of logs are parts by themselves:
-/// their records pass by the heap.
+/// Encodes a response into parts that a connection writes in order. Log slices are separate parts, so their records
+/// bypass the heap.
 final class ResponseWriter implements Writable {
     private final boolean tls;
     private final ByteBuf fields;

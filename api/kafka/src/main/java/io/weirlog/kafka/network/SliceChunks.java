@@ -7,7 +7,7 @@ import io.netty.handler.stream.ChunkedInput;
 import io.weirlog.log.LogSlice;
 import java.io.IOException;
 
-/// A slice of a log on its way to a connection with TLS: read piece by piece, as the connection takes them.
+/// Sends a log slice over a connection with TLS, in chunks that are read as the connection takes them.
 final class SliceChunks implements ChunkedInput<ByteBuf> {
     private static final int CHUNK_BYTES = 64 * 1024;
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
-/// A slice of a log on its way to a connection without TLS.
+/// Sends a log slice over a connection without TLS, straight from its file.
 final class SliceRegion extends AbstractReferenceCounted implements FileRegion {
     private final LogSlice slice;
     private long transferred;

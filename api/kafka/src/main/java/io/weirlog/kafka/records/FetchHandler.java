@@ -1,43 +1,120 @@
 package io.weirlog.kafka.records;
 
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.kafka.api.ServedApi;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.kafka.network.RequestQuota;
 import io.weirlog.log.LogSlice;
+import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.PreferredReplicas;
 import io.weirlog.server.request.Throttle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
 
-/// Answers Fetch requests. There are no sessions (KIP-227): clients name all their partitions each time, once they are
-/// told of session 0.
-public final class FetchHandler {
+/// Reads partitions, and waits for records if there are too few. There are no fetch sessions (KIP-227): the response
+/// names session 0, so clients list all their partitions in each request.
+public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchResponseData> {
+    private static final long UNKNOWN_OFFSET = -1;
+
     private final PartitionFetcher.Sources sources;
     private final PendingFetch.Means means;
     private final Throttle throttle;
     private final int bytesMax;
 
-    /// @param bytesMax the most that one fetch is answered with
-    public FetchHandler(PartitionFetcher.Sources sources, PendingFetch.Means means, Throttle throttle, int bytesMax) {
-        this.sources = sources;
-        this.means = means;
-        this.throttle = throttle;
-        this.bytesMax = bytesMax;
+    public FetchHandler(ServedBroker broker) {
+        super(broker, ApiKeys.FETCH, 4, 18, (data, _) -> FetchResponse.of(data));
+        declares(Operation.READ, ResourceType.TOPIC);
+        var entries = broker.entries();
+        var oneDisk = entries.partitions().dataDirectories().size() == 1;
+        this.sources =
+                new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics));
+        this.means = new PendingFetch.Means(
+                entries.partitions(), broker.means().executor(), broker.means().timers(), oneDisk);
+        this.throttle = broker.throttle();
+        this.bytesMax = broker.config().limits().maxFetchBytes();
     }
 
     /// With several disks, one that hangs must not stop the clients of the others, who share the network's thread.
-    public ServedApi.Course course() {
-        return means.oneDisk() ? ServedApi.Course.ONE_BY_ONE_IN_PLACE : ServedApi.Course.ONE_BY_ONE;
+    @Override
+    public Pipelining pipelining() {
+        return means.oneDisk() ? Pipelining.SERIAL_INLINE : Pipelining.SERIAL;
     }
 
-    public CompletableFuture<Reply> fetch(FetchRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> authorize(FetchRequestData request, RequestContext context) {
+        return filterItems(
+                request,
+                FetchRequestData::topics,
+                topic -> readError(topic, context),
+                FetchResponseData::responses,
+                FetchHandler::denied,
+                allowed -> {
+                    var served = handle(allowed, context);
+                    return served.isDone() ? served : served.thenCompose(reply -> reauthorize(reply, allowed, context));
+                });
+    }
+
+    private Errors readError(FetchTopic topic, RequestContext context) {
+        return partitions.errorFor(context.authorizer(), Operation.READ, topic.topicId(), topic.topic());
+    }
+
+    private static FetchableTopicResponse denied(FetchTopic topic, short error) {
+        return new FetchableTopicResponse()
+                .setTopicId(topic.topicId())
+                .setTopic(topic.topic())
+                .setPartitions(topic.partitions().stream()
+                        .map(partition -> new PartitionData()
+                                .setPartitionIndex(partition.partition())
+                                .setHighWatermark(UNKNOWN_OFFSET)
+                                .setRecords(MemoryRecords.EMPTY)
+                                .setErrorCode(error))
+                        .toList());
+    }
+
+    /// A fetch may wait for a minute, and its client may lose a permission meanwhile. It must not get records that are
+    /// written after that, so the fetch is repeated without waiting.
+    private CompletableFuture<Reply> reauthorize(Reply reply, FetchRequestData request, RequestContext context) {
+        if (request.topics().stream().allMatch(topic -> readError(topic, context) == Errors.NONE)) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        if (reply instanceof Reply.Body(var _, var slices)) {
+            slices.forEach(LogSlice::close);
+        }
+        return authorize(request.duplicate().setMaxWaitMs(0), context);
+    }
+
+    /// Allocates nothing, since this API is frequent.
+    @Override
+    public Errors firstError(ApiMessage response, short version) {
+        var answer = asResponse(response);
+        for (var topic : answer.responses()) {
+            for (var partition : topic.partitions()) {
+                if (partition.errorCode() != Errors.NONE.code()) {
+                    return Errors.forCode(partition.errorCode());
+                }
+            }
+        }
+        return Errors.forCode(answer.errorCode());
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(FetchRequestData request, RequestContext context) {
         if (FetchRequest.replicaId(request) != FetchRequest.CONSUMER_REPLICA_ID) {
             throw Errors.INVALID_REQUEST.exception("replicas of this cluster do not follow over this port");
         }
@@ -71,7 +148,7 @@ public final class FetchHandler {
         return CompletableFuture.completedFuture(pending)
                 .thenComposeAsync(PendingFetch::begin, means.executor())
                 .exceptionallyCompose(failure -> failure.getCause() instanceof RejectedExecutionException
-                        ? CompletableFuture.<Reply>completedFuture(new Reply.End("the node stops"))
+                        ? CompletableFuture.<Reply>completedFuture(new Reply.Disconnect("the node stops"))
                         : CompletableFuture.<Reply>failedFuture(failure));
     }
 
@@ -83,7 +160,7 @@ public final class FetchHandler {
                 && reply instanceof Reply.Body(FetchResponseData answer, var slices)
                 && RequestQuota.recordBytes(answer) > 0) {
             slices.forEach(LogSlice::close);
-            return new Reply.End(lapse.get());
+            return new Reply.Disconnect(lapse.get());
         }
         return reply;
     }

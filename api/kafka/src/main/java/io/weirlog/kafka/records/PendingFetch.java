@@ -38,7 +38,8 @@ public final class PendingFetch {
     /// @param partitions tell when there is more to read
     /// @param executor for reads, which may wait for a disk
     /// @param oneDisk whether all partitions lie in one data directory
-    public record Means(ReplicaManager partitions, Executor executor, ScheduledExecutorService timers, boolean oneDisk) {}
+    public record Means(
+            ReplicaManager partitions, Executor executor, ScheduledExecutorService timers, boolean oneDisk) {}
 
     /// @param bytesMax the most that the node answers with
     PendingFetch(
@@ -153,9 +154,9 @@ public final class PendingFetch {
         var answer = new FetchResponseData();
         var next = found.iterator();
         for (var topic : request.topics()) {
-            var told = new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
-            topic.partitions().forEach(_ -> told.partitions().add(next.next().answer()));
-            answer.responses().add(told);
+            var entry = new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
+            topic.partitions().forEach(_ -> entry.partitions().add(next.next().answer()));
+            answer.responses().add(entry);
         }
         fetcher.addEndpoints(answer);
         return new Reply.Body(

@@ -25,7 +25,8 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The answer to one Produce request, as the results of its batches come in: in any order, on any thread.
+/// Collects the results of the batches of one Produce request into its response. They arrive in any order, on any
+/// thread.
 final class PendingProduce {
     /// From this version on, who is at the wrong broker is told of the right one (KIP-951).
     private static final int LEADERS_SINCE = 10;
@@ -90,8 +91,9 @@ final class PendingProduce {
                         .map(response -> topic.name() + "-" + response.index() + ": "
                                 + Errors.forCode(response.errorCode()).name()))
                 .findFirst()
-                .<Reply>map(failure -> new Reply.End("it wants no answers (acks=0), and an append failed: " + failure))
-                .orElseGet(Reply.Silence::new);
+                .<Reply>map(failure ->
+                        new Reply.Disconnect("it wants no answers (acks=0), and an append failed: " + failure))
+                .orElseGet(Reply.None::new);
     }
 
     /// One batch whose outcome has yet to come.

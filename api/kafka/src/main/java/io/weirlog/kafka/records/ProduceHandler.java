@@ -1,10 +1,11 @@
 package io.weirlog.kafka.records;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.kafka.api.ClusterView;
-import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.TopicImage;
@@ -15,6 +16,7 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigOrigin;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.BatchOutcome;
@@ -28,47 +30,45 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ProduceResponse;
 
-/// Appends the batches of Produce requests, which stay in the memory that the request came in.
-public final class ProduceHandler {
+/// Appends the batches of a request. They stay in the memory in which the request arrived.
+public final class ProduceHandler extends BrokerHandler<ProduceRequestData, ProduceResponseData> {
     private static final int TIMEOUT_MILLIS_DEFAULT = 30_000;
     private static final int TIMEOUT_MILLIS_MAX = 3_600_000;
     private static final long UNKNOWN_OFFSET = -1;
     /// From this version on a batch makes its partition a part of the transaction. Before, AddPartitionsToTxn does.
     private static final int JOINS_SINCE = 12;
 
-    /// Of all batches in a request.
-    private record Terms(Acks acks, long deadlineNanos, Optional<String> transactionalId) {}
-
-    private final PartitionLookup partitions;
-    private final ClusterView cluster;
     private final BatchAppends appends;
     private final ReplicationClock clock;
     private final IntSupplier batchBytesMax;
     private final InvalidBatchLog invalid = new InvalidBatchLog();
     private final FirstBatches firstBatches = new FirstBatches();
 
-    /// @param batchBytesMax see [#batchBytesMax(NodeConfig, TopicLookup)]
-    public ProduceHandler(
-            PartitionLookup partitions,
-            ClusterView cluster,
-            BatchAppends appends,
-            ReplicationClock clock,
-            IntSupplier batchBytesMax) {
-        this.batchBytesMax = batchBytesMax;
-        this.partitions = partitions;
-        this.cluster = cluster;
-        this.appends = appends;
-        this.clock = clock;
+    /// The options that all batches of a request share.
+    private record AppendOptions(Acks acks, long deadlineNanos, Optional<String> transactionalId) {}
+
+    public ProduceHandler(ServedBroker broker) {
+        super(broker, ApiKeys.PRODUCE, 3, 13, (data, _) -> new ProduceResponse(data));
+        declares(Operation.WRITE, ResourceType.TOPIC);
+        declares(Operation.WRITE, ResourceType.TRANSACTIONAL_ID);
+        this.appends = broker.entries().appends();
+        this.clock = broker.means().clock();
+        this.batchBytesMax = batchBytesMax(broker.config(), topics);
     }
 
     /// The node's limit for batches, beside the topic's. `max.request.bytes` is one if an operator has set it, or
     /// while followers may be unable to copy a larger batch.
-    public static IntSupplier batchBytesMax(NodeConfig config, TopicLookup topics) {
+    private static IntSupplier batchBytesMax(NodeConfig config, TopicLookup topics) {
         var isSet = config.settings().stream()
                 .anyMatch(setting -> setting.key().equals(ConfigKeys.MAX_REQUEST_BYTES.name())
                         && !(setting.origin() instanceof ConfigOrigin.Default));
@@ -77,34 +77,92 @@ public final class ProduceHandler {
                 : Integer.MAX_VALUE;
     }
 
-    public CompletableFuture<Reply> produce(ProduceRequestData request, RequestContext context) {
+    /// librdkafka sends nothing compressed to a broker that does not announce version 0 (KAFKA-18659).
+    @Override
+    public int announcedMinVersion() {
+        return 0;
+    }
+
+    @Override
+    public Pipelining pipelining() {
+        return Pipelining.PIPELINED;
+    }
+
+    @Override
+    protected CompletableFuture<Reply> authorize(ProduceRequestData request, RequestContext context) {
+        var authorizer = context.authorizer();
+        if (request.transactionalId() != null) {
+            authorizer.require(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId());
+        }
+        return filterItems(
+                request,
+                ProduceRequestData::topicData,
+                topic -> partitions.errorFor(authorizer, Operation.WRITE, topic.topicId(), topic.name()),
+                ProduceResponseData::responses,
+                ProduceHandler::denied,
+                allowed -> handle(allowed, context));
+    }
+
+    private static TopicProduceResponse denied(TopicProduceData topic, short error) {
+        return new TopicProduceResponse()
+                .setTopicId(topic.topicId())
+                .setName(topic.name())
+                .setPartitionResponses(topic.partitionData().stream()
+                        .map(partition -> new PartitionProduceResponse()
+                                .setIndex(partition.index())
+                                .setBaseOffset(UNKNOWN_OFFSET)
+                                .setErrorCode(error))
+                        .toList());
+    }
+
+    /// Allocates nothing, since this API is frequent.
+    @Override
+    public Errors firstError(ApiMessage response, short version) {
+        for (var topic : asResponse(response).responses()) {
+            for (var partition : topic.partitionResponses()) {
+                if (partition.errorCode() != Errors.NONE.code()) {
+                    return Errors.forCode(partition.errorCode());
+                }
+            }
+        }
+        return Errors.NONE;
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(ProduceRequestData request, RequestContext context) {
         var acks = acks(request.acks());
         // No transaction has the empty id, so it stands for none.
         var transactionalId = Optional.ofNullable(request.transactionalId()).filter(id -> !id.isEmpty());
         if (transactionalId.isPresent() && acks != Acks.ALL) {
             throw Errors.INVALID_REQUIRED_ACKS.exception(
-                    "a transaction needs acks=all: else it could be committed without these records");
+                    "a transaction needs acks=all: otherwise it could be committed without these records");
         }
         var answer = new PendingProduce(partitions, cluster, invalid, acks, context);
         var deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(acks, request.timeoutMs()));
-        var terms = new Terms(acks, deadlineNanos, transactionalId);
+        var options = new AppendOptions(acks, deadlineNanos, transactionalId);
         for (var topic : request.topicData()) {
             var named = partitions.topic(topic.topicId(), topic.name());
-            var told = new TopicProduceResponse()
+            var entry = new TopicProduceResponse()
                     .setTopicId(topic.topicId())
                     .setName(named.found().map(TopicImage::name).orElse(topic.name()));
-            answer.add(told);
+            answer.add(entry);
             for (var data : topic.partitionData()) {
                 var response =
                         new PartitionProduceResponse().setIndex(data.index()).setBaseOffset(UNKNOWN_OFFSET);
-                told.partitionResponses().add(response);
+                entry.partitionResponses().add(response);
                 var id = named.partition(data.index());
                 var asked = new FirstBatches.Partition(topic.topicId(), topic.name(), data.index());
                 if (id.isEmpty()) {
                     response.setErrorCode(named.unknown().code());
                     awaitIfFirst(asked, bytes(data));
                 } else {
-                    offer(id.get(), asked, bytes(data), terms, context, answer.expect(told.name(), id.get(), response));
+                    offer(
+                            id.get(),
+                            asked,
+                            bytes(data),
+                            options,
+                            context,
+                            answer.expect(entry.name(), id.get(), response));
                 }
             }
         }
@@ -152,7 +210,7 @@ public final class ProduceHandler {
             TopicPartition id,
             FirstBatches.Partition asked,
             ByteBuffer bytes,
-            Terms terms,
+            AppendOptions options,
             RequestContext context,
             PendingProduce.Expected expected) {
         if (isOldFormat(bytes)) {
@@ -160,13 +218,13 @@ public final class ProduceHandler {
                     Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT,
                     "the message formats before Kafka 0.11 (magic 0 and 1) are not supported, only magic 2 is");
         } else if (!bytes.hasRemaining() || isSeveral(bytes)) {
-            expected.rejected(Errors.INVALID_RECORD, "a partition's records are one batch, no less and no more");
+            expected.rejected(Errors.INVALID_RECORD, "a request must have exactly one batch for each partition");
         } else if (bytes.remaining() > batchBytesMax.getAsInt()) {
             expected.rejected(
                     Errors.MESSAGE_TOO_LARGE,
                     "the batch has " + bytes.remaining() + " bytes, max.request.bytes is " + batchBytesMax.getAsInt());
         } else {
-            append(id, asked, bytes, terms, context, expected);
+            append(id, asked, bytes, options, context, expected);
         }
     }
 
@@ -187,7 +245,7 @@ public final class ProduceHandler {
             TopicPartition id,
             FirstBatches.Partition asked,
             ByteBuffer batch,
-            Terms terms,
+            AppendOptions options,
             RequestContext context,
             PendingProduce.Expected expected) {
         var joins = context.version() >= JOINS_SINCE;
@@ -210,12 +268,12 @@ public final class ProduceHandler {
                 new BatchAppend(
                         id,
                         payload,
-                        terms.acks(),
+                        options.acks(),
                         Optional.empty(),
                         false,
-                        terms.deadlineNanos(),
+                        options.deadlineNanos(),
                         Optional.of(context.client()),
-                        terms.transactionalId(),
+                        options.transactionalId(),
                         joins,
                         startsAnywhere),
                 outcomes);

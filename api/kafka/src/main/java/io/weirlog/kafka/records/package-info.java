@@ -1,3 +1,4 @@
+/// The handlers that append and read records, and look up offsets. Begin with `ProduceHandler` or `FetchHandler`.
 @NullMarked
 package io.weirlog.kafka.records;
 

@@ -1,57 +1,73 @@
 package io.weirlog.kafka.transaction;
 
-import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.log.ProducerTable;
-import io.weirlog.replication.ReplicaManager;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeProducersResponse;
 
-/// Tells which producers partitions know, and what transactions these have open there.
-final class DescribeProducersHandler {
+/// Describes the producers that partitions know, and their open transactions there.
+public final class DescribeProducersHandler
+        extends BrokerHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
     private static final long ANSWER_MILLIS_MAX = 10_000;
     private static final int NONE = -1;
 
-    private final PartitionLookup named;
-    private final ReplicaManager partitions;
-
-    DescribeProducersHandler(PartitionLookup named, ReplicaManager partitions) {
-        this.named = named;
-        this.partitions = partitions;
+    public DescribeProducersHandler(ServedBroker broker) {
+        super(broker, ApiKeys.DESCRIBE_PRODUCERS, 0, 0, (data, _) -> new DescribeProducersResponse(data));
+        requiresForEach(
+                Operation.READ,
+                ResourceType.TOPIC,
+                DescribeProducersRequestData::topics,
+                TopicRequest::name,
+                DescribeProducersResponseData::topics,
+                (topic, error) -> new TopicResponse()
+                        .setName(topic.name())
+                        .setPartitions(topic.partitionIndexes().stream()
+                                .map(partition -> new PartitionResponse()
+                                        .setPartitionIndex(partition)
+                                        .setErrorCode(error))
+                                .toList()));
     }
 
-    CompletableFuture<Reply> describe(DescribeProducersRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> handle(DescribeProducersRequestData request, RequestContext context) {
         var answer = new DescribeProducersResponseData();
         List<CompletableFuture<Void>> asked = new ArrayList<>();
         for (var topic : request.topics()) {
-            var told = new TopicResponse().setName(topic.name());
-            answer.topics().add(told);
+            var entry = new TopicResponse().setName(topic.name());
+            answer.topics().add(entry);
             for (var number : topic.partitionIndexes()) {
                 var response = new PartitionResponse().setPartitionIndex(number);
-                told.partitions().add(response);
+                entry.partitions().add(response);
                 asked.add(describe(topic.name(), number, response));
             }
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> Reply.of(answer));
+        return Reply.whenAll(asked, _ -> answer);
     }
 
     private CompletableFuture<Void> describe(String topic, int number, PartitionResponse response) {
-        var id = named.find(topic, number);
+        var id = partitions.find(topic, number);
         if (id.isEmpty()) {
             response.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             return CompletableFuture.completedFuture(null);
         }
-        return partitions
+        return broker.entries()
+                .partitions()
                 .producers(id.get())
                 .orTimeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .handle((found, failure) -> {

@@ -9,18 +9,18 @@ import org.apache.kafka.common.protocol.Errors;
 final class TransactionErrors {
     private TransactionErrors() {}
 
-    /// What the version of an API has words for.
+    /// The errors that a version of an API knows.
     ///
     /// @param hasFenced PRODUCER_FENCED: older clients know INVALID_PRODUCER_EPOCH only
     /// @param hasAbortable TRANSACTION_ABORTABLE: the client aborts, and goes on with the next transaction
-    record Words(boolean hasFenced, boolean hasAbortable) {}
+    record KnownErrors(boolean hasFenced, boolean hasAbortable) {}
 
-    static Errors of(TransactionError reason, Words words) {
-        return switch (reason) { // No default: a new reason must not compile until it has a word.
+    static Errors of(TransactionError reason, KnownErrors known) {
+        return switch (reason) { // No default: a new reason must not compile until it has an error code.
             case UNKNOWN_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
-            case FENCED -> fenced(words);
-            // Clients without that word keep their epoch, and the abort has taken it from them.
-            case ABORTED -> words.hasAbortable() ? Errors.TRANSACTION_ABORTABLE : fenced(words);
+            case FENCED -> fenced(known);
+            // Clients without that error keep their epoch, and the abort has taken it from them.
+            case ABORTED -> known.hasAbortable() ? Errors.TRANSACTION_ABORTABLE : fenced(known);
             case NOT_OPEN, ENDED_OTHERWISE -> Errors.INVALID_TXN_STATE;
             case ENDING, IN_PROGRESS -> Errors.CONCURRENT_TRANSACTIONS;
             case INVALID_TIMEOUT -> Errors.INVALID_TRANSACTION_TIMEOUT;
@@ -32,15 +32,15 @@ final class TransactionErrors {
         };
     }
 
-    static Errors fenced(Words words) {
-        return words.hasFenced() ? Errors.PRODUCER_FENCED : Errors.INVALID_PRODUCER_EPOCH;
+    static Errors fenced(KnownErrors known) {
+        return known.hasFenced() ? Errors.PRODUCER_FENCED : Errors.INVALID_PRODUCER_EPOCH;
     }
 
     /// The error for one of several things. Other exceptions are bugs: they are thrown on, and fail the whole request.
     static Errors of(Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof ApiException meant) {
-            return Errors.forException(meant);
+        if (cause instanceof ApiException expected) {
+            return Errors.forException(expected);
         }
         throw new CompletionException(cause);
     }

@@ -1,20 +1,19 @@
 package io.weirlog.kafka.transaction;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.MemberId;
-import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.group.GroupCalls;
 import io.weirlog.kafka.group.GroupErrors;
-import io.weirlog.kafka.group.OffsetCommitHandler;
-import io.weirlog.server.group.LocalGroups;
+import io.weirlog.kafka.group.GroupHandler;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.OpenTransactions.Confirmation;
-import io.weirlog.server.partition.TopicLookup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,36 +23,46 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
 
-/// Commits offsets of groups together with transactions. The transaction's coordinator is asked first whether it is
-/// open.
-final class TxnOffsetCommitHandler {
+/// Commits a group's offsets within a transaction, after its coordinator has confirmed that the transaction is open.
+public final class TxnOffsetCommitHandler
+        extends GroupHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
     /// From this version on the request makes the group a part of the transaction. Before, AddOffsetsToTxn does.
     private static final int JOINS_SINCE = 5;
     /// From this version on clients know the error after which they abort, and go on with the next transaction.
     private static final int ABORTABLE_SINCE = 4;
 
-    private final TopicLookup topics;
-    private final PartitionLookup partitions;
-    private final LocalGroups local;
-    private final GroupCalls groups;
-
-    TxnOffsetCommitHandler(TopicLookup topics, PartitionLookup partitions, LocalGroups local, GroupCalls groups) {
-        this.topics = topics;
-        this.partitions = partitions;
-        this.local = local;
-        this.groups = groups;
+    public TxnOffsetCommitHandler(ServedBroker broker) {
+        super(broker, ApiKeys.TXN_OFFSET_COMMIT, 0, 5, (data, _) -> new TxnOffsetCommitResponse(data));
+        requires(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, TxnOffsetCommitRequestData::transactionalId);
+        requires(Operation.READ, ResourceType.GROUP, TxnOffsetCommitRequestData::groupId);
+        requiresForEach(
+                Operation.READ,
+                ResourceType.TOPIC,
+                TxnOffsetCommitRequestData::topics,
+                TxnOffsetCommitRequestTopic::name,
+                TxnOffsetCommitResponseData::topics,
+                (topic, error) -> new TxnOffsetCommitResponseTopic()
+                        .setName(topic.name())
+                        .setPartitions(topic.partitions().stream()
+                                .map(partition -> new TxnOffsetCommitResponsePartition()
+                                        .setPartitionIndex(partition.partitionIndex())
+                                        .setErrorCode(error))
+                                .toList()));
     }
 
-    CompletableFuture<Reply> commit(TxnOffsetCommitRequestData request, RequestContext context) {
+    @Override
+    protected CompletableFuture<Reply> handle(TxnOffsetCommitRequestData request, RequestContext context) {
         var names = request.topics().stream()
-                .flatMap(topic -> topic.partitions().stream()
-                        .map(one -> new TopicLookup.Named(
-                                topic.name(), ByteString.EMPTY, OptionalInt.of(one.partitionIndex()))))
+                .flatMap(topic ->
+                        topic.partitions().stream().map(one -> partitionRef(topic.name(), one.partitionIndex())))
                 .toList();
         return topics.onceKnown(names).thenCompose(_ -> commitKnown(request, context));
     }
@@ -64,11 +73,11 @@ final class TxnOffsetCommitHandler {
         List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
         List<TxnOffsetCommitResponsePartition> responses = new ArrayList<>();
         for (var topic : request.topics()) {
-            var told = new TxnOffsetCommitResponseTopic().setName(topic.name());
-            answer.topics().add(told);
+            var entry = new TxnOffsetCommitResponseTopic().setName(topic.name());
+            answer.topics().add(entry);
             for (var wanted : topic.partitions()) {
                 var response = new TxnOffsetCommitResponsePartition().setPartitionIndex(wanted.partitionIndex());
-                told.partitions().add(response);
+                entry.partitions().add(response);
                 var offset = offset(topic.name(), wanted);
                 if (offset.isPresent()) {
                     offsets.add(offset.get());
@@ -81,7 +90,9 @@ final class TxnOffsetCommitHandler {
         if (offsets.isEmpty()) {
             return Reply.now(answer);
         }
-        return local.confirm(
+        var coordinators = broker.entries().groups();
+        return coordinators
+                .confirm(
                         request.transactionalId(),
                         request.producerId(),
                         request.producerEpoch(),
@@ -134,7 +145,7 @@ final class TxnOffsetCommitHandler {
         var group = new GroupId(request.groupId());
         var member = new MemberId(request.memberId());
         var epoch = request.generationIdOrMemberEpoch();
-        var by = OffsetCommitHandler.committer(member, epoch, request.groupInstanceId());
+        var by = committer(member, epoch, request.groupInstanceId());
         return groups.ask(new ClassicRequest.Commit(group, by, offsets, Optional.of(transaction)))
                 .exceptionallyCompose(failure -> {
                     var error = GroupErrors.of(failure);

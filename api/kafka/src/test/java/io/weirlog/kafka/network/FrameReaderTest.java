@@ -86,7 +86,7 @@ class FrameReaderTest {
     })
     void knowsWhatIsNoRequest(String length, String name) {
         reader.add(Unpooled.buffer().writeInt(Integer.decode(length)));
-        var what = assertInstanceOf(Next.Nonsense.class, next()).what();
+        var what = assertInstanceOf(Next.Invalid.class, next()).what();
         assertTrue(what.contains(name), what);
         assertEquals(0, memory.bytesInUse());
     }
@@ -169,7 +169,6 @@ class FrameReaderTest {
 
         small.add(Unpooled.buffer().writeByte(apiKey).writeZero(LARGE - 2));
 
-        assertEquals(
-                read ? Next.Whole.class : Next.Nonsense.class, small.next(0).getClass());
+        assertEquals(read ? Next.Whole.class : Next.Invalid.class, small.next(0).getClass());
     }
 }

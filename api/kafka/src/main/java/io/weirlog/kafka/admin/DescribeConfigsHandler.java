@@ -1,0 +1,117 @@
+package io.weirlog.kafka.admin;
+
+import static io.weirlog.client.ResourceType.GROUP;
+import static io.weirlog.client.ResourceType.TOPIC;
+
+import io.weirlog.kafka.api.BrokerHandler;
+import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+
+/// Describes the configs of topics and of this broker.
+public final class DescribeConfigsHandler
+        extends BrokerHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
+    public DescribeConfigsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.DESCRIBE_CONFIGS, 1, 4, (data, _) -> new DescribeConfigsResponse(data));
+        declares(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC);
+        declares(Operation.DESCRIBE_CONFIGS, ResourceType.CLUSTER);
+    }
+
+    @Override
+    protected CompletableFuture<Reply> authorize(DescribeConfigsRequestData request, RequestContext context) {
+        return filterItems(
+                request,
+                DescribeConfigsRequestData::resources,
+                one -> context.authorizer()
+                        .errorForConfigs(Operation.DESCRIBE_CONFIGS, one.resourceType(), one.resourceName()),
+                DescribeConfigsResponseData::results,
+                (one, error) -> result(one).setErrorCode(error),
+                allowed -> handle(allowed, context));
+    }
+
+    private static DescribeConfigsResult result(DescribeConfigsResource resource) {
+        return new DescribeConfigsResult()
+                .setResourceType(resource.resourceType())
+                .setResourceName(resource.resourceName());
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(DescribeConfigsRequestData request, RequestContext context) {
+        var named = request.resources().stream()
+                .filter(resource -> resource.resourceType() == ConfigResource.Type.TOPIC.id())
+                .map(resource -> topicRef(resource.resourceName()))
+                .toList();
+        return topics.onceKnown(named).thenApply(_ -> {
+            var answer = new DescribeConfigsResponseData();
+            request.resources().stream()
+                    .distinct()
+                    .forEach(one -> answer.results().add(describe(one, request)));
+            return Reply.of(answer);
+        });
+    }
+
+    private DescribeConfigsResult describe(DescribeConfigsResource resource, DescribeConfigsRequestData request) {
+        var result = result(resource);
+        try {
+            var wanted = resource.configurationKeys();
+            return result.setConfigs(configs(resource).stream()
+                    .filter(config -> wanted == null || wanted.isEmpty() || wanted.contains(config.name()))
+                    .map(config -> request.includeSynonyms() ? config : config.setSynonyms(List.of()))
+                    .map(config -> request.includeDocumentation() ? config : config.setDocumentation(null))
+                    .toList());
+        } catch (ApiException e) {
+            var error = ApiError.fromThrowable(e);
+            return result.setErrorCode(error.error().code()).setErrorMessage(error.message());
+        }
+    }
+
+    private List<DescribeConfigsResourceResult> configs(DescribeConfigsResource resource) {
+        var name = resource.resourceName();
+        return switch (ConfigResource.Type.forId(resource.resourceType())) {
+            case TOPIC ->
+                topics.image()
+                        .topic(name)
+                        .map(topic -> KafkaTopicConfigs.describe(topic.configs()))
+                        .orElseThrow(() -> ClusterView.unknown(name).exception());
+            // The empty name stands for the defaults of all brokers, and there are none.
+            case BROKER -> name.isEmpty() ? List.of() : ofBroker(name);
+            case BROKER_LOGGER -> {
+                checkIsThis(name);
+                // Log levels can be neither read nor changed through the port.
+                yield List.of();
+            }
+            case GROUP, CLIENT_METRICS, UNKNOWN ->
+                throw Errors.INVALID_REQUEST.exception("only topics and brokers have configs");
+        };
+    }
+
+    private List<DescribeConfigsResourceResult> ofBroker(String name) {
+        checkIsThis(name);
+        return KafkaBrokerConfigs.describe(
+                broker.config(), (int) cluster.liveBrokers().count());
+    }
+
+    /// Each broker describes itself only.
+    private void checkIsThis(String broker) {
+        if (!broker.equals(topics.self().toString())) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "this is broker " + topics.self() + ": ask broker \"" + broker + "\" for its own configs");
+        }
+    }
+}

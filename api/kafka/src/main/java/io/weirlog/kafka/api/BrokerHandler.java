@@ -1,0 +1,40 @@
+package io.weirlog.kafka.api;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.TopicLookup;
+import java.util.OptionalInt;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractResponse;
+
+/// A handler that uses the broker and its metadata.
+public abstract class BrokerHandler<Q extends ApiMessage, R extends ApiMessage> extends ApiHandler<Q, R> {
+    protected final ServedBroker broker;
+    protected final TopicLookup topics;
+    protected final PartitionLookup partitions;
+    protected final ClusterView cluster;
+
+    protected BrokerHandler(
+            ServedBroker broker,
+            ApiKeys key,
+            int minVersion,
+            int maxVersion,
+            BiFunction<R, Short, AbstractResponse> wrapper) {
+        super(key, minVersion, maxVersion, wrapper);
+        this.broker = broker;
+        this.topics = broker.topics();
+        this.partitions = new PartitionLookup(topics, broker.entries().partitions());
+        this.cluster = new ClusterView(topics, broker.listener());
+    }
+
+    /// Names a topic for `TopicLookup.onceKnown`.
+    protected static TopicLookup.Named topicRef(String topic) {
+        return new TopicLookup.Named(topic, ByteString.EMPTY, OptionalInt.empty());
+    }
+
+    protected static TopicLookup.Named partitionRef(String topic, int partition) {
+        return new TopicLookup.Named(topic, ByteString.EMPTY, OptionalInt.of(partition));
+    }
+}

@@ -1,0 +1,76 @@
+package io.weirlog.kafka.group;
+
+import io.grpc.Status;
+import io.weirlog.coordinator.group.ClassicRequest;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.kafka.api.BrokerHandler;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.server.listener.ServedBroker;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.jspecify.annotations.Nullable;
+
+/// A handler that calls this broker's group coordinators.
+public abstract class GroupHandler<Q extends ApiMessage, R extends ApiMessage> extends BrokerHandler<Q, R> {
+    /// Added to the time after which the coordinator itself ends the wait of a join or a sync.
+    static final long LATE_MILLIS = 30_000;
+
+    static final long REBALANCE_MILLIS_MAX = GroupConfig.DEFAULT.rebalanceMillisMax();
+
+    protected final GroupCalls groups;
+
+    protected GroupHandler(
+            ServedBroker broker,
+            ApiKeys key,
+            int minVersion,
+            int maxVersion,
+            BiFunction<R, Short, AbstractResponse> wrapper) {
+        super(broker, key, minVersion, maxVersion, wrapper);
+        this.groups =
+                new GroupCalls(broker.entries().groups(), topics, broker.means().executor());
+    }
+
+    /// A client that has just reset its member id may send the empty one. It joins again after this error.
+    static ClassicRequest.Ref member(MemberId member, int generation, @Nullable String instance) {
+        if (member.value().isEmpty() && instance == null) {
+            throw Errors.UNKNOWN_MEMBER_ID.exception("the member id is empty");
+        }
+        return new ClassicRequest.Ref(
+                member, generation, Optional.ofNullable(instance).map(InstanceId::new));
+    }
+
+    /// The member that a commit names. Only one without generation, member id and instance id is anonymous: a fenced
+    /// client may reset its generation and keep its ids.
+    protected static Optional<ClassicRequest.Ref> committer(
+            MemberId member, int generation, @Nullable String instance) {
+        return generation < 0 && member.value().isEmpty() && instance == null
+                ? Optional.empty()
+                : Optional.of(member(member, generation, instance));
+    }
+
+    /// Passes the result of a change to `audit`. The audit log has changes in the terms of the gRPC calls that do the
+    /// same, and these handlers make no such call.
+    final CompletableFuture<Reply> audited(
+            CompletableFuture<Reply> answer, RequestContext context, Consumer<Status> audit) {
+        return answer.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                audit.accept(status(Errors.forException(failure)));
+            } else if (reply instanceof Reply.Body body) {
+                audit.accept(status(firstError(body.message(), context.version())));
+            }
+        });
+    }
+
+    static Status status(Errors error) {
+        return error == Errors.NONE ? Status.OK : Status.UNKNOWN.withDescription(error.name());
+    }
+}

@@ -1,0 +1,56 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.group.ClassicReply;
+import io.weirlog.coordinator.group.GroupReply.GroupSummary;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+
+/// Maps the states, types and assignors of groups to Kafka's.
+final class GroupMapping {
+    private GroupMapping() {}
+
+    /// Whether the group has members whose coordinator assigns.
+    static boolean hasConsumers(GroupSummary group) {
+        return group.classic().isEmpty() && group.members() > 0;
+    }
+
+    /// A group without members can become either type. Tools handle it as a classic one.
+    static GroupType type(GroupSummary group) {
+        return hasConsumers(group) ? GroupType.CONSUMER : GroupType.CLASSIC;
+    }
+
+    static GroupState state(GroupSummary group) {
+        return group.classic().map(classic -> state(classic.state())).orElseGet(() -> switch (group.state()) {
+            case EMPTY -> GroupState.EMPTY;
+            case STABLE -> GroupState.STABLE;
+            case RECONCILING -> GroupState.RECONCILING;
+        });
+    }
+
+    private static GroupState state(ClassicReply.State state) {
+        return switch (state) {
+            case EMPTY -> GroupState.EMPTY;
+            case PREPARING_REBALANCE -> GroupState.PREPARING_REBALANCE;
+            case COMPLETING_REBALANCE -> GroupState.COMPLETING_REBALANCE;
+            case STABLE -> GroupState.STABLE;
+            case DEAD -> GroupState.DEAD;
+        };
+    }
+
+    /// Empty for a group that never had members, only offsets.
+    static String protocolType(GroupSummary group) {
+        return group.classic()
+                .map(ClassicReply.Summary::protocolType)
+                .orElse(group.epoch() == 0 ? "" : ConsumerProtocol.PROTOCOL_TYPE);
+    }
+
+    /// Kafka's name. Its uniform assignor is sticky too.
+    static String assignor(AssignorKind kind) {
+        return switch (kind) {
+            case STICKY, UNIFORM -> "uniform";
+            case RANGE -> "range";
+        };
+    }
+}

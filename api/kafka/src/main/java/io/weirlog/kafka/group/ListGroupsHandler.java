@@ -1,0 +1,88 @@
+package io.weirlog.kafka.group;
+
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupReply.GroupSummary;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListGroupsResponse;
+
+/// Lists the groups that this broker coordinates. Clients ask every broker, and merge the lists.
+public final class ListGroupsHandler extends GroupHandler<ListGroupsRequestData, ListGroupsResponseData> {
+    private static final int PAGE_SIZE = GroupConfig.LISTED_GROUPS_MAX;
+
+    public ListGroupsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.LIST_GROUPS, 0, 5, (data, _) -> new ListGroupsResponse(data));
+        declares(Operation.DESCRIBE, ResourceType.GROUP);
+    }
+
+    @Override
+    public void filterResponse(
+            ListGroupsResponseData response, ListGroupsRequestData request, RequestAuthorizer authorizer) {
+        if (!authorizer.seesCluster()) {
+            response.setGroups(response.groups().stream()
+                    .filter(group -> authorizer.sees(ResourceType.GROUP, group.groupId()))
+                    .toList());
+        }
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(ListGroupsRequestData request, RequestContext context) {
+        return all("", new ArrayList<>()).handle((found, failure) -> {
+            if (failure != null) {
+                // A coordinator has just moved. For this request, clients retry after another error.
+                throw GroupErrors.of(failure) instanceof NotCoordinatorException
+                        ? Errors.COORDINATOR_NOT_AVAILABLE.exception()
+                        : GroupErrors.of(failure);
+            }
+            return Reply.of(new ListGroupsResponseData()
+                    .setGroups(found.stream()
+                            .filter(group -> isWanted(group, request))
+                            .map(ListGroupsHandler::listed)
+                            .toList()));
+        });
+    }
+
+    /// Reads page by page, since a coordinator lists a limited number of groups at once.
+    private CompletableFuture<List<GroupSummary>> all(String after, List<GroupSummary> found) {
+        return groups.ask(new GroupRequest.ListGroups(after, PAGE_SIZE)).thenCompose(reply -> {
+            var page = ((GroupReply.Listed) reply).groups();
+            found.addAll(page);
+            return page.size() < PAGE_SIZE
+                    ? CompletableFuture.completedFuture(found)
+                    : all(page.getLast().group().value(), found);
+        });
+    }
+
+    private static boolean isWanted(GroupSummary group, ListGroupsRequestData request) {
+        var states = request.statesFilter();
+        var types = request.typesFilter();
+        return (states.isEmpty() || states.stream().map(GroupState::parse).anyMatch(GroupMapping.state(group)::equals))
+                && (types.isEmpty() || types.stream().map(GroupType::parse).anyMatch(GroupMapping.type(group)::equals));
+    }
+
+    private static ListedGroup listed(GroupSummary group) {
+        return new ListedGroup()
+                .setGroupId(group.group().value())
+                .setProtocolType(GroupMapping.protocolType(group))
+                .setGroupState(GroupMapping.state(group).toString())
+                .setGroupType(GroupMapping.type(group).toString().toLowerCase(Locale.ROOT));
+    }
+}

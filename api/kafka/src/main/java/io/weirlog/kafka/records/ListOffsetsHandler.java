@@ -1,0 +1,145 @@
+package io.weirlog.kafka.records;
+
+import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_TIMESTAMP;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.LATEST_TIERED_TIMESTAMP;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.LATEST_TIMESTAMP;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.MAX_TIMESTAMP;
+
+import io.weirlog.kafka.api.BrokerHandler;
+import io.weirlog.kafka.api.KafkaErrors;
+import io.weirlog.kafka.api.Reply;
+import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.IsolationLevel;
+import io.weirlog.server.partition.OffsetQuery;
+import io.weirlog.server.partition.OffsetResult;
+import io.weirlog.server.partition.ReadRefusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+
+/// Looks up the offset of a time, or of either end of a log.
+public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
+    private static final byte READ_COMMITTED = 1;
+    /// From this version on clients know the epoch of the leader that answers.
+    private static final int EPOCHS_SINCE = 4;
+    /// From this version on clients know the error for a leader that has just begun.
+    private static final int NOT_AVAILABLE_SINCE = 5;
+
+    public ListOffsetsHandler(ServedBroker broker) {
+        super(broker, ApiKeys.LIST_OFFSETS, 1, 11, (data, _) -> new ListOffsetsResponse(data));
+        requiresForEach(
+                Operation.DESCRIBE,
+                ResourceType.TOPIC,
+                ListOffsetsRequestData::topics,
+                ListOffsetsTopic::name,
+                ListOffsetsResponseData::topics,
+                (topic, error) -> new ListOffsetsTopicResponse()
+                        .setName(topic.name())
+                        .setPartitions(topic.partitions().stream()
+                                .map(partition -> new ListOffsetsPartitionResponse()
+                                        .setPartitionIndex(partition.partitionIndex())
+                                        .setErrorCode(error))
+                                .toList()));
+    }
+
+    @Override
+    protected CompletableFuture<Reply> handle(ListOffsetsRequestData request, RequestContext context) {
+        var isolation = request.isolationLevel() == READ_COMMITTED
+                ? IsolationLevel.READ_COMMITTED
+                : IsolationLevel.READ_UNCOMMITTED;
+        var answer = new ListOffsetsResponseData();
+        List<CompletableFuture<Void>> looking = new ArrayList<>();
+        for (var topic : request.topics()) {
+            var entry = new ListOffsetsTopicResponse().setName(topic.name());
+            answer.topics().add(entry);
+            for (var wanted : topic.partitions()) {
+                var response = new ListOffsetsPartitionResponse().setPartitionIndex(wanted.partitionIndex());
+                entry.partitions().add(response);
+                looking.add(look(topic.name(), wanted, isolation, new Listed(response, context.version())));
+            }
+        }
+        return Reply.whenAll(looking, _ -> answer);
+    }
+
+    private CompletableFuture<Void> look(
+            String topic, ListOffsetsPartition wanted, IsolationLevel isolation, Listed listed) {
+        var id = partitions.find(topic, wanted.partitionIndex());
+        var stale = id.map(known -> partitions.epochError(known, wanted.currentLeaderEpoch()))
+                .orElse(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        if (stale != Errors.NONE || id.isEmpty()) {
+            listed.failed(stale);
+            return CompletableFuture.completedFuture(null);
+        }
+        if (isOfTiers(wanted.timestamp())) {
+            // Nothing is in tiered storage, or waits to be put there: the answer's defaults say so.
+            return CompletableFuture.completedFuture(null);
+        }
+        var query = query(wanted.timestamp());
+        if (query.isEmpty()) {
+            listed.failed(Errors.UNSUPPORTED_VERSION);
+            return CompletableFuture.completedFuture(null);
+        }
+        return broker.entries().reads().list(id.get(), query.get(), isolation).thenAccept(listed::complete);
+    }
+
+    private static boolean isOfTiers(long timestamp) {
+        return timestamp == LATEST_TIERED_TIMESTAMP || timestamp == EARLIEST_PENDING_UPLOAD_TIMESTAMP;
+    }
+
+    /// Negative times stand for places in the log. Empty for one that is not known: none is a time.
+    private static Optional<OffsetQuery> query(long timestamp) {
+        if (timestamp == LATEST_TIMESTAMP) {
+            return Optional.of(new OffsetQuery.Latest());
+        }
+        if (timestamp == EARLIEST_TIMESTAMP || timestamp == EARLIEST_LOCAL_TIMESTAMP) {
+            return Optional.of(new OffsetQuery.Earliest());
+        }
+        if (timestamp == MAX_TIMESTAMP) {
+            return Optional.of(new OffsetQuery.LatestTime());
+        }
+        return timestamp < 0 ? Optional.empty() : Optional.of(new OffsetQuery.AtTime(timestamp));
+    }
+
+    private record Listed(ListOffsetsPartitionResponse response, short version) {
+        void complete(OffsetResult outcome) {
+            switch (outcome) {
+                case OffsetResult.Found(var offset, var timestamp, var epoch) -> {
+                    response.setOffset(offset.value());
+                    timestamp.ifPresent(response::setTimestamp);
+                    if (version >= EPOCHS_SINCE) {
+                        response.setLeaderEpoch(epoch.value());
+                    }
+                }
+                // That there is no such offset is said by the answer's defaults.
+                case OffsetResult.TooLate _ -> {}
+                case OffsetResult.Refused(var refusal) -> failed(error(refusal));
+            }
+        }
+
+        private Errors error(ReadRefusal refusal) {
+            var error = KafkaErrors.of(refusal);
+            return error == Errors.OFFSET_NOT_AVAILABLE && version < NOT_AVAILABLE_SINCE
+                    ? Errors.LEADER_NOT_AVAILABLE
+                    : error;
+        }
+
+        void failed(Errors error) {
+            response.setErrorCode(error.code());
+        }
+    }
+}
