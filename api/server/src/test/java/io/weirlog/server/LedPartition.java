@@ -62,7 +62,7 @@ public final class LedPartition implements AutoCloseable {
 
     private final LocalFeed feed = new LocalFeed();
     private final Path folder;
-    private final ResourceStack parts = new ResourceStack();
+    private final ResourceStack resources = new ResourceStack();
     public final ReplicaManager partitions;
     public final TopicSettings settings = new TopicSettings(Duration.ofDays(1));
     public final TopicLookup topics = new TopicLookup(feed, SELF, CompletableFuture::new, Runnable::run);
@@ -115,13 +115,14 @@ public final class LedPartition implements AutoCloseable {
     }
 
     /// As above.
-    public BatchAppends appends(RequestMemory memory, long freeBytes, OpenTransactions transactions, Authorizer guard) {
+    public BatchAppends appends(
+            RequestMemory memory, long freeBytes, OpenTransactions transactions, Authorizer authorizer) {
         var registry = new SimpleMeterRegistry();
         var limits = NodeConfig.embedded(folder).limits();
-        var disk = parts.opened(new DiskReserve(List.of(folder), 100, registry, _ -> freeBytes));
-        var watch = parts.opened(new RequestMonitor(SELF, limits, registry));
-        var surroundings = new BatchAppends.Dependencies(memory, disk, watch, new RefusedAppends(), guard);
-        return new BatchAppends(feed, settings, partitions, surroundings, transactions);
+        var disk = resources.opened(new DiskReserve(List.of(folder), 100, registry, _ -> freeBytes));
+        var monitor = resources.opened(new RequestMonitor(SELF, limits, registry));
+        var dependencies = new BatchAppends.Dependencies(memory, disk, monitor, new RefusedAppends(), authorizer);
+        return new BatchAppends(feed, settings, partitions, dependencies, transactions);
     }
 
     /// Appends one record.
@@ -143,7 +144,7 @@ public final class LedPartition implements AutoCloseable {
 
     @Override
     public void close() {
-        parts.close();
+        resources.close();
         partitions.close();
         feed.close();
     }

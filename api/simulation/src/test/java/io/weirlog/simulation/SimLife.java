@@ -20,6 +20,7 @@ import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.grpc.consume.ReadPort;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
 import io.weirlog.server.transaction.TransactionPort;
@@ -250,7 +251,7 @@ final class SimLife {
                         world().count("node stopped because of its disks");
                         node.crash();
                     }));
-            broker = new BrokerMetadataPublisher(id(), partitions, Duration.ofDays(1));
+            broker = new BrokerMetadataPublisher(id(), partitions, new TopicSettings(Duration.ofDays(1)));
             if (cluster.hangs.isOn()) {
                 hangs.watch(broker, node.folders());
             }
@@ -260,7 +261,7 @@ final class SimLife {
             if (cluster.plan.transactions()) {
                 transactions = cluster.transactions.coordinators(
                         this,
-                        new Coordinators.Surroundings(
+                        new Coordinators.Dependencies(
                                 CoordinatorPartitions.of(partitions),
                                 clock,
                                 task -> after(random.nextInt(200), task),

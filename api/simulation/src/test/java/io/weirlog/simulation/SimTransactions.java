@@ -322,8 +322,8 @@ final class SimTransactions {
     }
 
     /// What a broker needs to coordinate transactions.
-    TransactionPort coordinators(SimLife life, Coordinators.Surroundings surroundings) {
-        return new TransactionPort(life.id(), surroundings, life.feed(), this::nextProducerId, markers.pathOf(life));
+    TransactionPort coordinators(SimLife life, Coordinators.Dependencies dependencies) {
+        return new TransactionPort(life.id(), dependencies, life.feed(), this::nextProducerId, markers.pathOf(life));
     }
 
     /// As a rule at once.

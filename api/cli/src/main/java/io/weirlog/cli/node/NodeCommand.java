@@ -58,7 +58,7 @@ abstract class NodeCommand extends BaseCommand {
         Logging.ofNode(
                 first.loggingFormat(),
                 configs.size() == 1 ? OptionalInt.of(first.nodeId().value()) : OptionalInt.empty());
-        var trail = first.network().auth().trailFile();
+        var trail = first.network().auth().auditLogFile();
         if (trail.isPresent()) {
             Logging.trail(trail.get());
         }

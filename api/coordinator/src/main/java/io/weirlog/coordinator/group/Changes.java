@@ -63,8 +63,8 @@ final class Changes {
         }
     }
 
-    void answer(RequestNumber ticket, GroupReply reply) {
-        answers.add(new GroupResult.Answer(ticket, reply));
+    void answer(RequestNumber requestNumber, GroupReply reply) {
+        answers.add(new GroupResult.Answer(requestNumber, reply));
     }
 
     /// Whether a step that nobody waits for should stop here and go on later.

@@ -244,7 +244,7 @@ final class ClassicGroup {
     }
 
     /// A member asks for its assignment, which waits for the leader's. Empty if the answer does, too.
-    Optional<GroupReply> sync(RequestNumber ticket, ClassicRequest.Sync sync, Changes changes) {
+    Optional<GroupReply> sync(RequestNumber requestNumber, ClassicRequest.Sync sync, Changes changes) {
         if (state == State.PREPARING_REBALANCE) {
             return Optional.of(ClassicRefusals.rebalancing(id));
         }
@@ -257,7 +257,7 @@ final class ClassicGroup {
         if (state == State.STABLE) {
             return Optional.of(synced(member));
         }
-        member.awaitAssignment(ticket, changes);
+        member.awaitAssignment(requestNumber, changes);
         if (isLeader(member.id())) {
             assign(sync.assignments(), changes);
         }

@@ -118,7 +118,7 @@ final class ClassicGroups {
     }
 
     /// The answer, or empty if it waits.
-    Optional<GroupReply> join(RequestNumber ticket, ClassicRequest.Join join, Changes changes) {
+    Optional<GroupReply> join(RequestNumber requestNumber, ClassicRequest.Join join, Changes changes) {
         var id = join.group();
         if (hasOtherMembers(id)) {
             return Optional.of(ClassicRefusals.otherKind(id));
@@ -136,7 +136,7 @@ final class ClassicGroups {
             return Optional.of(noRoom.get());
         }
         groups.put(id, group);
-        var answer = new ClassicJoin(group, ticket, join, rules, changes).answer();
+        var answer = new ClassicJoin(group, requestNumber, join, rules, changes).answer();
         settle(group, changes);
         return answer;
     }
@@ -150,14 +150,14 @@ final class ClassicGroups {
     }
 
     /// The answer, or empty if it waits for the leader's assignments.
-    Optional<GroupReply> sync(RequestNumber ticket, ClassicRequest.Sync sync, Changes changes) {
+    Optional<GroupReply> sync(RequestNumber requestNumber, ClassicRequest.Sync sync, Changes changes) {
         return askAs(
                 sync.member(),
                 sync.group(),
                 group -> {
                     var answer = memory.claimTransient(group.id(), group.assignedBytes(sync), changes)
                             .<GroupReply>map(refused -> refused)
-                            .or(() -> group.sync(ticket, sync, changes));
+                            .or(() -> group.sync(requestNumber, sync, changes));
                     schedule(group);
                     return answer;
                 },

@@ -9,15 +9,16 @@ import java.util.Optional;
 final class ClassicJoin {
     private final ClassicGroup group;
     private final ClassicMembers members;
-    private final RequestNumber ticket;
+    private final RequestNumber requestNumber;
     private final ClassicRequest.Join join;
     private final Rules rules;
     private final Changes changes;
 
-    ClassicJoin(ClassicGroup group, RequestNumber ticket, ClassicRequest.Join join, Rules rules, Changes changes) {
+    ClassicJoin(
+            ClassicGroup group, RequestNumber requestNumber, ClassicRequest.Join join, Rules rules, Changes changes) {
         this.group = group;
         this.members = group.members();
-        this.ticket = ticket;
+        this.requestNumber = requestNumber;
         this.join = join;
         this.rules = rules;
         this.changes = changes;
@@ -79,7 +80,7 @@ final class ClassicJoin {
                 new ClassicMember(join.member(), join.terms(), changes.now().monotonicMillis());
         group.rebalance(because("member %s joins"), changes);
         group.add(member, changes.now());
-        member.awaitGeneration(ticket, changes);
+        member.awaitGeneration(requestNumber, changes);
         return Optional.empty();
     }
 
@@ -105,7 +106,7 @@ final class ClassicJoin {
             return Optional.of(group.joined(member, false));
         }
         group.rebalance(because("member %s joins again"), changes);
-        member.awaitGeneration(ticket, changes);
+        member.awaitGeneration(requestNumber, changes);
         return Optional.empty();
     }
 
@@ -126,7 +127,7 @@ final class ClassicJoin {
                             : group.joined(next, formerLeader));
         }
         group.rebalance(because("member %s takes the place of a static member"), changes);
-        next.awaitGeneration(ticket, changes);
+        next.awaitGeneration(requestNumber, changes);
         return Optional.empty();
     }
 

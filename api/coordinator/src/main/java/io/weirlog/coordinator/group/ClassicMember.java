@@ -19,21 +19,21 @@ final class ClassicMember {
     /// Whether it was ever told of a generation. Before, nobody knows whether its client is still there.
     private boolean isIntroduced;
     private long heardAtMillis;
-    private final SessionExpiry lookout;
+    private final SessionExpiry sessionExpiry;
 
     private enum For {
         GENERATION,
         ASSIGNMENT
     }
 
-    private record Waiting(For what, RequestNumber ticket) {}
+    private record Waiting(For what, RequestNumber requestNumber) {}
 
     ClassicMember(MemberId id, ClassicMetadata terms, long nowMillis) {
         this.id = id;
         this.terms = terms;
         termsBytes = Footprints.classicMember(id, terms);
         heardAtMillis = nowMillis;
-        lookout = new SessionExpiry(nowMillis);
+        sessionExpiry = new SessionExpiry(nowMillis);
     }
 
     /// One of whom this coordinator knows nothing but that it was a member before. It has to join again.
@@ -110,13 +110,13 @@ final class ClassicMember {
     }
 
     /// Its Join waits for the next generation.
-    void awaitGeneration(RequestNumber ticket, Changes changes) {
-        await(new Waiting(For.GENERATION, ticket), changes);
+    void awaitGeneration(RequestNumber requestNumber, Changes changes) {
+        await(new Waiting(For.GENERATION, requestNumber), changes);
     }
 
     /// Its Sync waits for the leader's.
-    void awaitAssignment(RequestNumber ticket, Changes changes) {
-        await(new Waiting(For.ASSIGNMENT, ticket), changes);
+    void awaitAssignment(RequestNumber requestNumber, Changes changes) {
+        await(new Waiting(For.ASSIGNMENT, requestNumber), changes);
     }
 
     private void await(Waiting next, Changes changes) {
@@ -134,7 +134,7 @@ final class ClassicMember {
     /// Answers the request that waits, if there is one: from now on the client is heard of again.
     void answer(GroupReply reply, Changes changes) {
         waiting.ifPresent(one -> {
-            changes.answer(one.ticket, reply);
+            changes.answer(one.requestNumber, reply);
             heard(changes.now());
         });
         waiting = Optional.empty();
@@ -152,7 +152,7 @@ final class ClassicMember {
     OptionalLong dueAtMillis() {
         var patience = patienceMillis();
         return patience.isPresent()
-                ? OptionalLong.of(lookout.dueAtMillis(heardAtMillis + patience.getAsInt(), patience.getAsInt()))
+                ? OptionalLong.of(sessionExpiry.dueAtMillis(heardAtMillis + patience.getAsInt(), patience.getAsInt()))
                 : OptionalLong.empty();
     }
 
@@ -160,7 +160,7 @@ final class ClassicMember {
     boolean isGone(Moment now) {
         var patience = patienceMillis();
         return patience.isPresent()
-                && lookout.look(heardAtMillis + patience.getAsInt(), patience.getAsInt(), now.monotonicMillis());
+                && sessionExpiry.look(heardAtMillis + patience.getAsInt(), patience.getAsInt(), now.monotonicMillis());
     }
 
     private OptionalInt patienceMillis() {

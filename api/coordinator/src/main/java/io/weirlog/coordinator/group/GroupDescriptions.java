@@ -19,19 +19,19 @@ final class GroupDescriptions {
 
     private final GroupStore store;
     private final SubscribedTopics topics;
-    private final HeartbeatTracker watch;
+    private final HeartbeatTracker heartbeats;
     private final ClassicGroups classic;
     private final RegroupQueue toRegroup;
 
     GroupDescriptions(
             GroupStore store,
             SubscribedTopics topics,
-            HeartbeatTracker watch,
+            HeartbeatTracker heartbeats,
             ClassicGroups classic,
             RegroupQueue toRegroup) {
         this.store = store;
         this.topics = topics;
-        this.watch = watch;
+        this.heartbeats = heartbeats;
         this.classic = classic;
         this.toRegroup = toRegroup;
     }
@@ -50,7 +50,7 @@ final class GroupDescriptions {
                         terms,
                         group.assignment(member),
                         group.target(member),
-                        watch.silentMillis(new MemberKey(id, member), now))));
+                        heartbeats.silentMillis(new MemberKey(id, member), now))));
         var unsettled = group.members().keySet().stream()
                 .filter(member -> !group.isSettled(member))
                 .toList();
@@ -143,9 +143,9 @@ final class GroupDescriptions {
         return Optional.of(new GroupDelay.Revoking(
                 member,
                 current.revoking().navigableKeySet(),
-                watch.heldMillis(key, now).orElse(0),
-                watch.silentMillis(key, now),
-                watch.revokeMillis(key, now).orElse(0)));
+                heartbeats.heldMillis(key, now).orElse(0),
+                heartbeats.silentMillis(key, now),
+                heartbeats.revokeMillis(key, now).orElse(0)));
     }
 
     private static Optional<GroupDelay> waiting(Group group, MemberId member) {

@@ -17,5 +17,5 @@ public sealed interface GroupEvent {
     /// Time has come to [GroupMachine#nextTickMillis].
     record Tick(Moment now) implements GroupEvent {}
 
-    record Requested(Moment now, RequestNumber ticket, GroupRequest request) implements GroupEvent {}
+    record Requested(Moment now, RequestNumber requestNumber, GroupRequest request) implements GroupEvent {}
 }

@@ -23,7 +23,7 @@ public final class GroupMachine {
     private final RequestChecks checks;
     private final GroupIdChecks ids;
     private final Rebalance rebalance;
-    private final HeartbeatTracker watch;
+    private final HeartbeatTracker heartbeats;
     private final Membership membership;
     private final ClassicGroups classic;
     private final TransactionalOffsets transactional;
@@ -49,14 +49,15 @@ public final class GroupMachine {
         checks = new RequestChecks(config);
         ids = new GroupIdChecks(id -> store.group(id).isPresent());
         rebalance = new Rebalance(topics, toRegroup, rules);
-        watch = new HeartbeatTracker(config, store, rebalance, rules);
+        heartbeats = new HeartbeatTracker(config, store, rebalance, rules);
         classic = new ClassicGroups(config, store, memory, rules);
-        membership = new Membership(new JoinLimits(config, topics, memory), store, watch, rebalance, classic, rules);
+        membership =
+                new Membership(new JoinLimits(config, topics, memory), store, heartbeats, rebalance, classic, rules);
         transactional = new TransactionalOffsets(store, topics, memory);
-        offsets = new Offsets(memory, store, topics, watch, classic, transactional, rules);
+        offsets = new Offsets(memory, store, topics, heartbeats, classic, transactional, rules);
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
         expiry = new OffsetExpiry(config, store, topics, classic, transactional, rules);
-        descriptions = new GroupDescriptions(store, topics, watch, classic, toRegroup);
+        descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);
     }
 
     /// Takes in a record of the log: all of them in order, before anything else.
@@ -80,10 +81,10 @@ public final class GroupMachine {
             case GroupEvent.Loaded _ -> load(changes);
             case GroupEvent.TopicsChanged(var _, var now) -> topicsChanged(now, changes);
             case GroupEvent.Tick _ -> tick(changes);
-            case GroupEvent.Requested(var _, var ticket, var request) ->
-                answer(ticket, request, changes).ifPresent(reply -> changes.answer(ticket, reply));
+            case GroupEvent.Requested(var _, var requestNumber, var request) ->
+                answer(requestNumber, request, changes).ifPresent(reply -> changes.answer(requestNumber, reply));
         }
-        watch.settle(changes);
+        heartbeats.settle(changes);
         return changes.outcome();
     }
 
@@ -93,7 +94,7 @@ public final class GroupMachine {
             return OptionalLong.empty();
         }
         var next = expiry.nextMillis(nowMillis);
-        next = Math.min(next, watch.nextMillis().orElse(next));
+        next = Math.min(next, heartbeats.nextMillis().orElse(next));
         next = Math.min(next, classic.nextMillis().orElse(next));
         return OptionalLong.of(Math.min(next, toRegroup.nextMillis().orElse(next)));
     }
@@ -128,13 +129,13 @@ public final class GroupMachine {
     }
 
     private void beginWatch(Changes changes) {
-        watch.begin(changes);
+        heartbeats.begin(changes);
         classic.begin(changes.now());
     }
 
     private void tick(Changes changes) {
         if (isReady()) {
-            watch.tick(changes);
+            heartbeats.tick(changes);
             classic.tick(changes);
             expiry.tick(changes);
             regroupSome(changes);
@@ -166,7 +167,7 @@ public final class GroupMachine {
         }
     }
 
-    private Optional<GroupReply> answer(RequestNumber ticket, GroupRequest request, Changes changes) {
+    private Optional<GroupReply> answer(RequestNumber requestNumber, GroupRequest request, Changes changes) {
         if (!isReady()) {
             return Optional.of(RequestChecks.refused(
                     GroupError.COORDINATOR_LOADING,
@@ -177,8 +178,8 @@ public final class GroupMachine {
             return Optional.of(problem.get());
         }
         return switch (request) { // No default: a new request must not compile until it is handled.
-            case GroupRequest.From(var _, var inner) -> answer(ticket, inner, changes);
-            case GroupRequest.Heartbeat heartbeat -> membership.heartbeat(ticket, heartbeat, changes);
+            case GroupRequest.From(var _, var inner) -> answer(requestNumber, inner, changes);
+            case GroupRequest.Heartbeat heartbeat -> membership.heartbeat(requestNumber, heartbeat, changes);
             case GroupRequest.Join join -> Optional.of(membership.join(join, changes));
             case GroupRequest.Leave(var group, var member, var epoch) ->
                 Optional.of(membership.leave(group, member, epoch, changes));
@@ -187,7 +188,7 @@ public final class GroupMachine {
             case GroupRequest.CommitOffsets commit -> Optional.of(offsets.commit(commit, changes));
             case GroupRequest.FetchOffsets fetch -> Optional.of(offsets.fetch(fetch));
             case GroupRequest.EndTransaction end -> Optional.of(transactional.end(end, changes));
-            case GroupRequest.Classic(var classicRequest) -> answer(ticket, classicRequest, changes);
+            case GroupRequest.Classic(var classicRequest) -> answer(requestNumber, classicRequest, changes);
             case GroupRequest.DescribeGroup(var group) -> Optional.of(descriptions.describe(group, changes.now()));
             case GroupRequest.ListGroups(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
             case GroupRequest.DeleteGroup delete -> Optional.of(deletions.deleteGroup(delete, changes));
@@ -196,10 +197,10 @@ public final class GroupMachine {
         };
     }
 
-    private Optional<GroupReply> answer(RequestNumber ticket, ClassicRequest request, Changes changes) {
+    private Optional<GroupReply> answer(RequestNumber requestNumber, ClassicRequest request, Changes changes) {
         return switch (request) {
-            case ClassicRequest.Join join -> classic.join(ticket, join, changes);
-            case ClassicRequest.Sync sync -> classic.sync(ticket, sync, changes);
+            case ClassicRequest.Join join -> classic.join(requestNumber, join, changes);
+            case ClassicRequest.Sync sync -> classic.sync(requestNumber, sync, changes);
             case ClassicRequest.Heartbeat heartbeat -> Optional.of(classic.heartbeat(heartbeat, changes));
             case ClassicRequest.Leave leave -> Optional.of(membership.leave(leave, changes));
             case ClassicRequest.Commit commit -> Optional.of(offsets.commit(commit, changes));

@@ -75,7 +75,7 @@ final class HeartbeatTracker {
                     session.waitsNoMore();
                     var ref = new GroupRequest.MemberRef(key.member(), waiter.knownEpoch());
                     changes.answer(
-                            waiter.ticket(),
+                            waiter.requestNumber(),
                             usurped(key.group(), key.member(), waiter.instance())
                                     .or(() -> stranger(key.group(), ref))
                                     .<GroupReply>map(refused -> refused)

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 final class Membership {
     private final JoinLimits limits;
     private final GroupStore store;
-    private final HeartbeatTracker watch;
+    private final HeartbeatTracker heartbeats;
     private final Rebalance rebalance;
     private final ClassicGroups classic;
     private final Rules rules;
@@ -17,13 +17,13 @@ final class Membership {
     Membership(
             JoinLimits limits,
             GroupStore store,
-            HeartbeatTracker watch,
+            HeartbeatTracker heartbeats,
             Rebalance rebalance,
             ClassicGroups classic,
             Rules rules) {
         this.limits = limits;
         this.store = store;
-        this.watch = watch;
+        this.heartbeats = heartbeats;
         this.rebalance = rebalance;
         this.classic = classic;
         this.rules = rules;
@@ -48,7 +48,7 @@ final class Membership {
         } else {
             joinNew(group, join, changes);
         }
-        return watch.heard(new MemberKey(join.group(), join.member()), changes.now());
+        return heartbeats.heard(new MemberKey(join.group(), join.member()), changes.now());
     }
 
     private void joinNew(Group group, GroupRequest.Join join, Changes changes) {
@@ -84,11 +84,12 @@ final class Membership {
     }
 
     /// The answer, or empty if it is to wait for something new.
-    Optional<GroupReply> heartbeat(RequestNumber ticket, GroupRequest.Heartbeat heartbeat, Changes changes) {
+    Optional<GroupReply> heartbeat(RequestNumber requestNumber, GroupRequest.Heartbeat heartbeat, Changes changes) {
         var id = heartbeat.group();
         var member = heartbeat.member();
-        var refused = watch.usurped(id, member, heartbeat.instance())
-                .or(() -> watch.stranger(id, new GroupRequest.MemberRef(member, heartbeat.epoch())));
+        var refused = heartbeats
+                .usurped(id, member, heartbeat.instance())
+                .or(() -> heartbeats.stranger(id, new GroupRequest.MemberRef(member, heartbeat.epoch())));
         if (refused.isPresent()) {
             return Optional.of(refused.get());
         }
@@ -106,14 +107,14 @@ final class Membership {
         }
         var key = new MemberKey(id, member);
         takeIn(group, heartbeat, changes);
-        watch.answerWaiter(key, changes);
-        var state = watch.heard(key, changes.now());
+        heartbeats.answerWaiter(key, changes);
+        var state = heartbeats.heard(key, changes.now());
         if (heartbeat.waitMillis() > 0 && state.epoch() == heartbeat.epoch()) {
             var wait = Math.min(heartbeat.waitMillis(), state.heartbeatMillis());
-            watch.letWait(
+            heartbeats.letWait(
                     key,
                     new Session.Waiter(
-                            ticket,
+                            requestNumber,
                             heartbeat.instance(),
                             heartbeat.epoch(),
                             changes.now().monotonicMillis() + wait));
@@ -143,7 +144,7 @@ final class Membership {
     }
 
     GroupReply leave(GroupId id, MemberId member, int epoch, Changes changes) {
-        var stranger = watch.stranger(id, new GroupRequest.MemberRef(member, epoch));
+        var stranger = heartbeats.stranger(id, new GroupRequest.MemberRef(member, epoch));
         if (stranger.isPresent()) {
             return stranger.get();
         }

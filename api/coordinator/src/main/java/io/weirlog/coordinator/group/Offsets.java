@@ -17,7 +17,7 @@ final class Offsets {
     private final GroupMemory memory;
     private final GroupStore store;
     private final SubscribedTopics topics;
-    private final HeartbeatTracker watch;
+    private final HeartbeatTracker heartbeats;
     private final ClassicGroups classic;
     private final TransactionalOffsets transactional;
     private final Rules rules;
@@ -26,14 +26,14 @@ final class Offsets {
             GroupMemory memory,
             GroupStore store,
             SubscribedTopics topics,
-            HeartbeatTracker watch,
+            HeartbeatTracker heartbeats,
             ClassicGroups classic,
             TransactionalOffsets transactional,
             Rules rules) {
         this.memory = memory;
         this.store = store;
         this.topics = topics;
-        this.watch = watch;
+        this.heartbeats = heartbeats;
         this.classic = classic;
         this.transactional = transactional;
         this.rules = rules;
@@ -44,7 +44,7 @@ final class Offsets {
         var refused = commit.transaction()
                 .flatMap(transactional::ended)
                 .or(() -> commit.by().isPresent()
-                        ? watch.stranger(id, commit.by().get())
+                        ? heartbeats.stranger(id, commit.by().get())
                         : notEmpty(id, "commit as a member of it"));
         var stored = commit.offsets().stream()
                 .filter(offset -> isStored(id, offset, commit.request())
@@ -285,7 +285,7 @@ final class Offsets {
     }
 
     GroupReply fetch(GroupRequest.FetchOffsets fetch) {
-        var refused = fetch.by().flatMap(ref -> watch.stranger(fetch.group(), ref));
+        var refused = fetch.by().flatMap(ref -> heartbeats.stranger(fetch.group(), ref));
         if (refused.isPresent()) {
             return refused.get();
         }

@@ -13,18 +13,18 @@ final class Session {
     private final NavigableMap<TopicPartition, Long> revokedAtMillis = new TreeMap<>();
 
     private long heardAtMillis;
-    private final SessionExpiry lookout;
+    private final SessionExpiry sessionExpiry;
     private Optional<Waiter> waiter = Optional.empty();
 
     /// A heartbeat that waits for something new.
     ///
     /// @param instance under which its sender joined
     /// @param knownEpoch the newest member epoch that its sender knows
-    record Waiter(RequestNumber ticket, Optional<InstanceId> instance, int knownEpoch, long untilMillis) {}
+    record Waiter(RequestNumber requestNumber, Optional<InstanceId> instance, int knownEpoch, long untilMillis) {}
 
     Session(long nowMillis) {
         heardAtMillis = nowMillis;
-        lookout = new SessionExpiry(nowMillis);
+        sessionExpiry = new SessionExpiry(nowMillis);
     }
 
     void heard(long nowMillis) {
@@ -61,7 +61,7 @@ final class Session {
 
     /// When something has to be done about the member if nothing happens.
     long dueAtMillis(MemberMetadata terms) {
-        var due = lookout.dueAtMillis(overdueAtMillis(terms), shorterMillis(terms));
+        var due = sessionExpiry.dueAtMillis(overdueAtMillis(terms), shorterMillis(terms));
         return waiter.isPresent() ? Math.min(due, waiter.get().untilMillis()) : due;
     }
 
@@ -69,7 +69,7 @@ final class Session {
     ///
     /// @return whether its time is over
     boolean look(MemberMetadata terms, long nowMillis) {
-        return lookout.look(overdueAtMillis(terms), shorterMillis(terms), nowMillis);
+        return sessionExpiry.look(overdueAtMillis(terms), shorterMillis(terms), nowMillis);
     }
 
     private long overdueAtMillis(MemberMetadata terms) {

@@ -33,10 +33,10 @@ final class ClassicBench {
 
     /// A request, and what it is answered with, sooner or later.
     final class Call {
-        private final RequestNumber ticket;
+        private final RequestNumber requestNumber;
 
-        private Call(RequestNumber ticket) {
-            this.ticket = ticket;
+        private Call(RequestNumber requestNumber) {
+            this.requestNumber = requestNumber;
         }
 
         boolean waits() {
@@ -44,10 +44,10 @@ final class ClassicBench {
         }
 
         private List<GroupReply> replies() {
-            machine.late.forEach(answer -> answers.computeIfAbsent(answer.ticket(), _ -> new ArrayList<>())
+            machine.late.forEach(answer -> answers.computeIfAbsent(answer.requestNumber(), _ -> new ArrayList<>())
                     .add(answer.reply()));
             machine.late.clear();
-            return answers.getOrDefault(ticket, List.of());
+            return answers.getOrDefault(requestNumber, List.of());
         }
 
         GroupReply reply() {
@@ -126,7 +126,7 @@ final class ClassicBench {
 
     Call ask(ClassicRequest request) {
         machine.ask(new GroupRequest.Classic(request));
-        return new Call(machine.ticket());
+        return new Call(machine.requestNumber());
     }
 
     Call join(String member, IdSource source, ClassicMetadata terms) {

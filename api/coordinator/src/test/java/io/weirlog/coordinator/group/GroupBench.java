@@ -144,10 +144,10 @@ final class GroupBench {
 
     /// The answer; empty if it waits.
     Optional<GroupReply> ask(GroupRequest request) {
-        var ticket = new RequestNumber(++tickets);
-        var outcome = machine.step(new GroupEvent.Requested(now(), ticket, request));
+        var requestNumber = new RequestNumber(++tickets);
+        var outcome = machine.step(new GroupEvent.Requested(now(), requestNumber, request));
         var reply = outcome.answers().stream()
-                .filter(answer -> answer.ticket().equals(ticket))
+                .filter(answer -> answer.requestNumber().equals(requestNumber))
                 .map(GroupResult.Answer::reply)
                 .findFirst();
         take(outcome);
@@ -155,7 +155,7 @@ final class GroupBench {
     }
 
     /// Of the last request.
-    RequestNumber ticket() {
+    RequestNumber requestNumber() {
         return new RequestNumber(tickets);
     }
 

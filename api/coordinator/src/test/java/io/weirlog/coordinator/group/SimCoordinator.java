@@ -48,9 +48,9 @@ final class SimCoordinator {
     }
 
     void request(GroupRequest request, GroupSim.Call call) {
-        var ticket = new RequestNumber(++tickets);
-        calls.put(ticket, call);
-        step(new GroupEvent.Requested(broker.now(), ticket, request));
+        var requestNumber = new RequestNumber(++tickets);
+        calls.put(requestNumber, call);
+        step(new GroupEvent.Requested(broker.now(), requestNumber, request));
     }
 
     void watermark(int leaderEpoch, int end) {
@@ -116,7 +116,9 @@ final class SimCoordinator {
     }
 
     private void hold(GroupResult outcome) {
-        if (outcome.needsConfirmation() && !sim.switches().has(GroupBug.DEPOSED_COORDINATOR_ANSWERS)) {
+        if (outcome.parts().isEmpty()
+                && !outcome.answers().isEmpty()
+                && !sim.switches().has(GroupBug.DEPOSED_COORDINATOR_ANSWERS)) {
             broker.confirm(epoch, () -> answer(held.hold(outcome.answers())));
         } else {
             answer(held.hold(outcome.answers()));
@@ -151,7 +153,7 @@ final class SimCoordinator {
 
     private void answer(List<GroupResult.Answer> answers) {
         for (var answer : answers) {
-            var call = calls.remove(answer.ticket());
+            var call = calls.remove(answer.requestNumber());
             if (call != null) {
                 call.answer(answer.reply(), epoch);
             }

@@ -173,14 +173,14 @@ public record NodeConfig(
     /// @param adminTokenFile has the token of one more
     /// @param certificateRules the first that fits names the user
     /// @param oidc whose tokens count besides Weirlog's own
-    /// @param trailFile where changes and refusals are recorded; absent: the node's log
+    /// @param auditLogFile where changes and refusals are recorded; absent: the node's log
     public record Auth(
             AuthMode mode,
             Set<String> superUsers,
             Optional<Path> adminTokenFile,
             List<CertificateRule> certificateRules,
             Optional<Oidc> oidc,
-            Optional<Path> trailFile) {
+            Optional<Path> auditLogFile) {
 
         public Auth {
             superUsers = Set.copyOf(superUsers);

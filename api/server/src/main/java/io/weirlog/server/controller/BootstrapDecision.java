@@ -23,15 +23,15 @@ import java.util.stream.Collectors;
 /// ```
 public final class BootstrapDecision {
     /// How to begin.
-    public sealed interface Verdict {
+    public sealed interface Result {
         /// As one of those who form the quorum.
-        record Forms() implements Verdict {}
+        record Forms() implements Result {}
 
         /// As a node that is to be added.
-        record Joins() implements Verdict {}
+        record Joins() implements Result {}
 
         /// @param why a sentence for the operator
-        record Waits(String why) implements Verdict {}
+        record Waits(String why) implements Result {}
     }
 
     private final BrokerId self;
@@ -51,7 +51,7 @@ public final class BootstrapDecision {
     }
 
     /// @param answers of the other founders, as far as they answered this time
-    public Verdict judge(Map<BrokerId, DescribeQuorumResponse> answers) {
+    public Result judge(Map<BrokerId, DescribeQuorumResponse> answers) {
         answers.forEach((node, answer) -> {
             if (!hasQuorum(answer)) {
                 empty.add(node);
@@ -63,24 +63,22 @@ public final class BootstrapDecision {
             var silent = new TreeSet<>(others);
             silent.removeAll(empty);
             if (!silent.isEmpty()) {
-                return new Verdict.Waits("waiting for the controllers " + names(silent)
+                return new Result.Waits("waiting for the controllers " + names(silent)
                         + ": the first start of a quorum needs all that controller.quorum names");
             }
             return partition
-                    .<Verdict>map(
-                            found -> new Verdict.Waits("none of the controllers has any metadata, but this node has"
-                                    + " partitions (" + found
-                                    + "), so there must have been some: look at data.dir of each"
-                                    + " controller (to begin anew, move the partitions away)"))
-                    .orElseGet(Verdict.Forms::new);
+                    .<Result>map(found -> new Result.Waits("none of the controllers has any metadata, but this node has"
+                            + " partitions (" + found
+                            + "), so there must have been some: look at data.dir of each"
+                            + " controller (to begin anew, move the partitions away)"))
+                    .orElseGet(Result.Forms::new);
         }
         return quorum.stream()
                 .filter(answer -> knowsAll(answer, answers.keySet()))
                 .findFirst()
                 .map(this::judge)
-                .orElseGet(
-                        () -> new Verdict.Waits("waiting for a majority of the controllers, to learn whether this one"
-                                + " has been in service before"));
+                .orElseGet(() -> new Result.Waits("waiting for a majority of the controllers, to learn whether this one"
+                        + " has been in service before"));
     }
 
     private static boolean hasQuorum(DescribeQuorumResponse answer) {
@@ -95,17 +93,17 @@ public final class BootstrapDecision {
                         || !answered.contains(new BrokerId(answer.getActiveNodeId())));
     }
 
-    private Verdict judge(DescribeQuorumResponse answer) {
+    private Result judge(DescribeQuorumResponse answer) {
         Optional<Controller> own = answer.getControllersList().stream()
                 .filter(controller -> controller.getNodeId() == self.value() && !controller.getJoining())
                 .findFirst();
         if (own.isEmpty()) {
-            return new Verdict.Joins();
+            return new Result.Joins();
         }
         if (own.get().hasRegistered() && !own.get().getRegistered()) {
-            return new Verdict.Forms();
+            return new Result.Forms();
         }
-        return new Verdict.Waits(("this controller has lost its metadata, and must not vote as if nothing had happened:"
+        return new Result.Waits(("this controller has lost its metadata, and must not vote as if nothing had happened:"
                         + " weirlog controller remove %s; it joins again by itself then (or put the lost folder back)")
                 .formatted(self));
     }

@@ -63,7 +63,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
     private BrokerWish wish = BrokerWish.BROKER_WISH_SERVE;
     private Optional<BrokerStanding> standing = Optional.empty();
-    private @Nullable Life current;
+    private @Nullable HeartbeatStream current;
     private Optional<BrokerId> hint = Optional.empty();
     private long nextConnectMillis = nowMillis();
     private long backoffMillis = BACKOFF_MILLIS_MIN;
@@ -217,7 +217,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private void connect(long now) {
         var node = hint.orElseGet(controllers::candidate);
         hint = Optional.empty();
-        var life = new Life(node, now);
+        var life = new HeartbeatStream(node, now);
         current = life;
         try {
             connections.retryNow(controllers.address(node));
@@ -229,7 +229,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
     }
 
-    private synchronized void broken(Life life, String reason) {
+    private synchronized void broken(HeartbeatStream life, String reason) {
         if (current == life) {
             current = null;
             controllers.failed(life.node);
@@ -261,14 +261,14 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     }
 
     /// One stream to one controller. Its fields are guarded by the broker's life.
-    private final class Life implements ClientResponseObserver<HeartbeatRequest, HeartbeatResponse> {
+    private final class HeartbeatStream implements ClientResponseObserver<HeartbeatRequest, HeartbeatResponse> {
         private final BrokerId node;
         private long heardMillis;
         private long nextBeatMillis;
         private long silenceMillisMax = SILENCE_MILLIS_MAX;
         private @Nullable ClientCallStreamObserver<HeartbeatRequest> call;
 
-        Life(BrokerId node, long now) {
+        HeartbeatStream(BrokerId node, long now) {
             this.node = node;
             this.heardMillis = now;
         }

@@ -57,10 +57,11 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
     @Override
     public List<DiskDelay> slowDirectories() {
         var slow = new ArrayList<DiskDelay>();
-        directories.forEach((folder, watch) -> {
+        directories.forEach((directory, watch) -> {
             var verdict = watch.verdict();
             state(verdict.state())
-                    .ifPresent(state -> slow.add(new DiskDelay(state, verdict.delayMillis(), partitions.in(folder))));
+                    .ifPresent(
+                            state -> slow.add(new DiskDelay(state, verdict.delayMillis(), partitions.in(directory))));
         });
         return slow;
     }
@@ -92,9 +93,9 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
         if (nowMillis.getAsLong() >= current.untilMillis() && bar.compareAndSet(current, Bar.NONE)) {
             applyBar();
         }
-        directories.forEach((folder, watch) -> {
+        directories.forEach((directory, watch) -> {
             if (watch.verdict().state() == DiskHealth.State.LATE) {
-                partitions.bypass(folder);
+                partitions.bypass(directory);
             }
         });
     }

@@ -43,7 +43,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
 
     private final Leadership leadership;
     private final CoordinatorKind<Q, R> kind;
-    private final Coordinators.Surroundings surroundings;
+    private final Coordinators.Dependencies dependencies;
     private final Supplier<MetadataImage> metadata;
     private final Runnable onEnd;
     private final Executor sequential;
@@ -70,18 +70,18 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     Coordinator(
             Leadership leadership,
             CoordinatorKind<Q, R> kind,
-            Coordinators.Surroundings surroundings,
+            Coordinators.Dependencies dependencies,
             CoordinatorMemory.Lease memory,
             Supplier<MetadataImage> metadata,
             long unreadySinceNanos,
             Runnable onEnd) {
         this.leadership = leadership;
         this.kind = kind;
-        this.surroundings = surroundings;
+        this.dependencies = dependencies;
         this.metadata = metadata;
         this.onEnd = onEnd;
         this.unready = new Unready(unreadySinceNanos, "this broker has not begun to lead the partition yet");
-        this.sequential = MoreExecutors.newSequentialExecutor(surroundings.executor());
+        this.sequential = MoreExecutors.newSequentialExecutor(dependencies.executor());
         this.machine = kind.newMachine(memory);
         this.memory = memory;
     }
@@ -112,7 +112,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     R loading() {
         var now = unready;
         return kind.loading(
-                Duration.ofNanos(surroundings.clock().nanoTime() - now.sinceNanos()),
+                Duration.ofNanos(dependencies.clock().nanoTime() - now.sinceNanos()),
                 now.isOver() ? "it has just begun" : now.why());
     }
 
@@ -157,14 +157,14 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
 
     /// Its records would only pile up, and hold back the answers to others.
     private boolean cannotCommit(Active<R> current) {
-        return current.log().isStalled() || surroundings.partitions().isUnderMinInSync(leadership.partition());
+        return current.log().isStalled() || dependencies.partitions().isUnderMinInSync(leadership.partition());
     }
 
     // Loading.
 
     private void loadWhenLeading() {
         var epoch = leadership.epoch();
-        switch (surroundings.partitions().view(leadership.partition()).orElseGet(PartitionView.Opening::new)) {
+        switch (dependencies.partitions().view(leadership.partition()).orElseGet(PartitionView.Opening::new)) {
             case PartitionView.Leading leading when leading.epoch().equals(epoch) -> load(leading);
             case PartitionView.Leading leading
             when leading.epoch().isAfter(epoch) -> end("epoch " + leading.epoch() + " has begun");
@@ -178,11 +178,11 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
 
     private void load(PartitionView.Leading leading) {
         var many = kind.subject().many();
-        var log = new EpochLog(leadership, leading.log(), surroundings, this::inTurn, this);
-        long beginNanos = surroundings.clock().nanoTime();
+        var log = new EpochLog(leadership, leading.log(), dependencies, this::inTurn, this);
+        long beginNanos = dependencies.clock().nanoTime();
         waitsFor("it reads the log up to offset " + log.end());
         try {
-            if (!log.read(surroundings.decompressedBytesMax(), machine::replay)) {
+            if (!log.read(dependencies.decompressedBytesMax(), machine::replay)) {
                 end("compaction dropped tombstones before they were read");
                 return;
             }
@@ -200,7 +200,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
                 name(),
                 log.end(),
                 leadership.epoch(),
-                TimeUnit.NANOSECONDS.toMillis(surroundings.clock().nanoTime() - beginNanos));
+                TimeUnit.NANOSECONDS.toMillis(dependencies.clock().nanoTime() - beginNanos));
         var loaded = new Active<R>(
                 log, new PendingAnswers<>(new HeldAnswers<>(leadership.epoch(), log.end()), this::confirmLeader));
         active = loaded;
@@ -229,7 +229,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
 
     /// Completes in turn.
     private CompletableFuture<Boolean> confirmLeader() {
-        return surroundings
+        return dependencies
                 .partitions()
                 .confirmLeader(leadership.partition(), leadership.epoch(), CONFIRM_WAIT_MAX)
                 .handleAsync((leads, failure) -> failure == null && leads, sequential);
@@ -280,7 +280,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
 
     private @Nullable ScheduledFuture<?> after(long millis, Runnable action) {
         try {
-            return surroundings.timers().schedule(() -> inTurn(action), millis, TimeUnit.MILLISECONDS);
+            return dependencies.timers().schedule(() -> inTurn(action), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             end("the node stops");
             return null;
@@ -288,7 +288,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     }
 
     private Moment now() {
-        var clock = surroundings.clock();
+        var clock = dependencies.clock();
         return new Moment(TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()), clock.wallMillis());
     }
 
@@ -317,7 +317,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             return;
         }
         ended = true;
-        var since = unready.isOver() ? surroundings.clock().nanoTime() : unready.sinceNanos();
+        var since = unready.isOver() ? dependencies.clock().nanoTime() : unready.sinceNanos();
         unready = new Unready(since, "it begins anew, since the last time " + why);
         LOG.info("the coordinator of {} in epoch {} ends: {}", name(), leadership.epoch(), why);
         ticks.cancel();

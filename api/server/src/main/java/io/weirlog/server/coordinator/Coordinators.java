@@ -32,7 +32,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
 
     private final BrokerId self;
     private final CoordinatorKind<Q, R> kind;
-    private final Surroundings surroundings;
+    private final Dependencies dependencies;
     private final CoordinatorMemory memory;
     /// Guarded by this object.
     private final Map<TopicPartition, Coordinator<Q, R>> running = new HashMap<>();
@@ -48,17 +48,17 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     /// @param executor runs what may block
     /// @param timers for short tasks that do not block
     /// @param decompressedBytesMax of one batch
-    public record Surroundings(
+    public record Dependencies(
             CoordinatorPartitions partitions,
             ReplicationClock clock,
             Executor executor,
             ScheduledExecutorService timers,
             int decompressedBytesMax) {}
 
-    public Coordinators(BrokerId self, CoordinatorKind<Q, R> kind, Surroundings surroundings) {
+    public Coordinators(BrokerId self, CoordinatorKind<Q, R> kind, Dependencies dependencies) {
         this.self = self;
         this.kind = kind;
-        this.surroundings = surroundings;
+        this.dependencies = dependencies;
         this.memory = new CoordinatorMemory(kind.memoryBytes(), kind.topic().partitions());
     }
 
@@ -111,7 +111,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                 .map(Coordinator::unready)
                 .filter(state -> !state.isOver())
                 .toList();
-        var now = surroundings.clock().nanoTime();
+        var now = dependencies.clock().nanoTime();
         var longest =
                 unready.stream().mapToLong(state -> now - state.sinceNanos()).max();
         return new Loading(unready.size(), Duration.ofNanos(longest.orElse(0)));
@@ -192,12 +192,12 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
             return;
         }
         end(partition);
-        var now = surroundings.clock().nanoTime();
+        var now = dependencies.clock().nanoTime();
         var since = current == null || current.unready().isOver()
                 ? now
                 : current.unready().sinceNanos();
         var coordinator = new Coordinator<>(
-                leadership, kind, surroundings, memory.open(), () -> image, since, () -> ended(partition));
+                leadership, kind, dependencies, memory.open(), () -> image, since, () -> ended(partition));
         running.put(partition, coordinator);
         coordinator.begin();
     }
@@ -215,7 +215,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         if (closed || current == null || !current.hasEnded()) {
             return;
         }
-        var nowNanos = surroundings.clock().nanoTime();
+        var nowNanos = dependencies.clock().nanoTime();
         var now = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         var wait = backoffs.computeIfAbsent(
                         partition,
@@ -223,7 +223,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                         _ -> new ReloadBackoff(new SplittableRandom(partition.hashCode() ^ nowNanos), now))
                 .nextMillis(now);
         try {
-            var _ = surroundings.timers().schedule(() -> again(partition), wait, TimeUnit.MILLISECONDS);
+            var _ = dependencies.timers().schedule(() -> again(partition), wait, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the node stops", e);
         }

@@ -49,13 +49,13 @@ final class EpochLog {
     EpochLog(
             Leadership leadership,
             PartitionLog log,
-            Coordinators.Surroundings surroundings,
+            Coordinators.Dependencies dependencies,
             Executor turns,
             Listener listener) {
         this.leadership = leadership;
         this.log = log;
-        this.partitions = surroundings.partitions();
-        this.clock = surroundings.clock();
+        this.partitions = dependencies.partitions();
+        this.clock = dependencies.clock();
         this.turns = turns;
         this.listener = listener;
         this.end = log.logEndOffset();

@@ -58,7 +58,7 @@ final class AccessWords {
                 + (isSuper ? ", and may do everything (auth.super.users)" : "");
     }
 
-    static String summary(String principal, AccessExplanation explained, FixedRights.Verdict verdict) {
+    static String summary(String principal, AccessExplanation explained, FixedRights.Result verdict) {
         return switch (verdict) {
             case ALLOWED -> "it is allowed: " + principal + " may do everything (auth.super.users)";
             case DENIED -> "it is denied: only super users read the cluster's own topics (auth.super.users)";

@@ -274,11 +274,11 @@ public final class Explanations {
             AccessImage access,
             String principal,
             AccessExplanation explained,
-            FixedRights.Verdict verdict,
+            FixedRights.Result verdict,
             Instant now) {
         return Explanation.of(
                 AccessWords.summary(principal, explained, verdict),
-                verdict == FixedRights.Verdict.OPEN
+                verdict == FixedRights.Result.OPEN
                         ? AccessCauses.ofAccess(access, principal, explained, now)
                         : AccessCauses.expiredTokens(access, principal, now),
                 0);

@@ -100,7 +100,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
                         .toList(),
                 outcome.answers().stream()
                         .map(answer -> new Decision.Reply<>(
-                                answer.ticket(), answer.reply(), !toHeartbeat || restsOnRecords(answer.reply())))
+                                answer.requestNumber(), answer.reply(), !toHeartbeat || restsOnRecords(answer.reply())))
                         .toList());
     }
 

@@ -64,14 +64,14 @@ public final class GrpcListener implements ClientListener {
     private final OpenStreams streams;
     private volatile boolean serving;
 
-    /// @param arrivals bounds what comes in, where `security` lets it see the connections
+    /// @param limiter bounds what comes in, where `security` lets it see the connections
     /// @param clients told of the connections
     /// @param guards see each call, the last one first
     /// @param streams those that the services hold open, also for clients of other brokers
     public GrpcListener(
             InetSocketAddress address,
             ServerCredentials security,
-            InboundRequestLimiter arrivals,
+            InboundRequestLimiter limiter,
             NodeConfig.Limits limits,
             ConnectedClients clients,
             List<ServerInterceptor> guards,
@@ -84,7 +84,7 @@ public final class GrpcListener implements ClientListener {
         var builder = threads.serve(NettyServerBuilder.forAddress(address, security))
                 .executor(executor)
                 .callExecutor(new ByMethod())
-                .addStreamTracerFactory(arrivals)
+                .addStreamTracerFactory(limiter)
                 .addTransportFilter(RequestOrigin.recognizing(ListenerNames.CLIENT, clients))
                 .maxConcurrentCallsPerConnection(limits.clients().callsPerAddressMax() + REFUSED_CALLS_MAX)
                 .maxRstFramesPerWindow(CANCELLED_CALLS_MAX, CANCELLED_CALLS_SECONDS)

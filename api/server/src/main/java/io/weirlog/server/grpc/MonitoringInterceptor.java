@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 
 /// Puts each call's [RequestOrigin] into its context, limits the open calls of each address, and measures the calls.
 public final class MonitoringInterceptor implements ServerInterceptor {
-    private final RequestMonitor watch;
+    private final RequestMonitor monitor;
     private final AddressShares peers;
 
-    public MonitoringInterceptor(RequestMonitor watch, NodeConfig.Limits limits) {
-        this.watch = watch;
+    public MonitoringInterceptor(RequestMonitor monitor, NodeConfig.Limits limits) {
+        this.monitor = monitor;
         this.peers = new AddressShares(limits.clients().callsPerAddressMax());
     }
 
@@ -35,10 +35,10 @@ public final class MonitoringInterceptor implements ServerInterceptor {
         var origin = RequestOrigin.of(call.getAttributes(), headers);
         var client = Optional.of(origin.client());
         if (!peers.tryTake(client, 1)) {
-            watch.callRefused();
+            monitor.callRefused();
             return ClientConnections.refuse(call, "calls that one address has open (client.max.calls.per.address)");
         }
-        var measured = watch.callOpened(call.getMethodDescriptor(), origin);
+        var measured = monitor.callOpened(call.getMethodDescriptor(), origin);
         var over = new AtomicBoolean();
         // A call may seem to end twice: a client can cancel it while it is being answered.
         Consumer<Status.Code> ended = code -> {

@@ -39,14 +39,14 @@ public final class HttpPort implements AutoCloseable {
     private final Routes routes = new Routes();
     private final NodeMeters meters;
     private final Readiness readiness;
-    private final HttpAuthorizer door;
+    private final HttpAuthorizer httpAuthorizer;
     private final Channel listening;
     private volatile Optional<JsonApi> api = Optional.empty();
     private volatile Optional<ConsolePages> console = Optional.empty();
 
-    private HttpPort(InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpAuthorizer door)
+    private HttpPort(InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpAuthorizer httpAuthorizer)
             throws IOException {
-        this.door = door;
+        this.httpAuthorizer = httpAuthorizer;
         this.meters = meters;
         this.readiness = readiness;
         var bound = new ServerBootstrap()
@@ -64,11 +64,12 @@ public final class HttpPort implements AutoCloseable {
         var _ = network.scheduleWithFixedDelay(this::closeOverdue, 1, 1, TimeUnit.SECONDS);
     }
 
-    /// @param door for the metrics, which name topics
+    /// @param httpAuthorizer for the metrics, which name topics
     /// @throws IOException if the address cannot be listened on
-    public static HttpPort open(InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpAuthorizer door)
+    public static HttpPort open(
+            InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpAuthorizer httpAuthorizer)
             throws IOException {
-        return new HttpPort(address, meters, readiness, door);
+        return new HttpPort(address, meters, readiness, httpAuthorizer);
     }
 
     /// Serves the cluster in JSON, too, from now on.
@@ -141,7 +142,8 @@ public final class HttpPort implements AutoCloseable {
         private HttpAnswer probed(HttpCall call) {
             return switch (call.path()) {
                 case "/metrics" ->
-                    door.refusal(call.client(), call.authorization())
+                    httpAuthorizer
+                            .refusal(call.client(), call.authorization())
                             .map(problem -> HttpAnswer.of(new HttpRefusal(problem)))
                             .orElseGet(() -> new HttpAnswer(200, PROMETHEUS_TEXT, meters.scrape(), Map.of()));
                 case "/healthz" -> HttpAnswer.text(200, "alive");

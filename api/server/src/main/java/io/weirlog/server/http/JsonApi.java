@@ -34,18 +34,22 @@ public final class JsonApi {
     private final Channel channel;
     private final RpcCalls rpcs;
     private final Optional<Masks> records;
-    private final OriginCheck strangers;
-    private final HttpAuthorizer door;
+    private final OriginCheck originCheck;
+    private final HttpAuthorizer httpAuthorizer;
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
     /// @param records what is hidden of them; empty: none are shown
     private JsonApi(
-            Channel channel, RpcCalls rpcs, Optional<Masks> records, Set<String> ownNames, HttpAuthorizer door) {
-        this.door = door;
+            Channel channel,
+            RpcCalls rpcs,
+            Optional<Masks> records,
+            Set<String> ownNames,
+            HttpAuthorizer httpAuthorizer) {
+        this.httpAuthorizer = httpAuthorizer;
         this.channel = channel;
         this.rpcs = rpcs;
         this.records = records;
-        this.strangers = new OriginCheck(ownNames);
+        this.originCheck = new OriginCheck(ownNames);
     }
 
     /// Gives everything: records too, and who may do what, and changes all that can be changed.
@@ -53,14 +57,16 @@ public final class JsonApi {
     /// @param channel to the services of this node
     /// @param ownNames by which it is reached, in lower case
     /// @param maskedFields of records, whose values nobody is shown
-    /// @param door for the list of what is served
-    public static JsonApi whole(Channel channel, Set<String> ownNames, Set<String> maskedFields, HttpAuthorizer door) {
-        return new JsonApi(channel, new RpcCalls(false), Optional.of(new Masks(maskedFields)), ownNames, door);
+    /// @param httpAuthorizer for the list of what is served
+    public static JsonApi whole(
+            Channel channel, Set<String> ownNames, Set<String> maskedFields, HttpAuthorizer httpAuthorizer) {
+        return new JsonApi(
+                channel, new RpcCalls(false), Optional.of(new Masks(maskedFields)), ownNames, httpAuthorizer);
     }
 
     /// Tells how the cluster is, and changes nothing.
-    public static JsonApi watching(Channel channel, Set<String> ownNames, HttpAuthorizer door) {
-        return new JsonApi(channel, new RpcCalls(true), Optional.empty(), ownNames, door);
+    public static JsonApi watching(Channel channel, Set<String> ownNames, HttpAuthorizer httpAuthorizer) {
+        return new JsonApi(channel, new RpcCalls(true), Optional.empty(), ownNames, httpAuthorizer);
     }
 
     /// Room for one request; empty if there is none.
@@ -75,7 +81,7 @@ public final class JsonApi {
 
     HttpAnswer answer(HttpCall call) {
         try {
-            strangers.keepOut(call);
+            originCheck.keepOut(call);
             return routed(call);
         } catch (HttpRefusal refusal) {
             return HttpAnswer.of(refusal);
@@ -124,7 +130,7 @@ public final class JsonApi {
     }
 
     private HttpAnswer served(HttpCall call) throws HttpRefusal {
-        var refusal = door.refusal(call.client(), call.authorization());
+        var refusal = httpAuthorizer.refusal(call.client(), call.authorization());
         if (refusal.isPresent()) {
             throw new HttpRefusal(refusal.get());
         }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// ```
 /// What is refused has no stages. By the partition's owner.
 final class AppendTimes implements AppendProgress {
-    private final RequestMonitor watch;
+    private final RequestMonitor monitor;
     private final String topic;
     private final TopicPartition id;
     private final Consumer<AppendResult> then;
@@ -29,8 +29,12 @@ final class AppendTimes implements AppendProgress {
     private long answeredNanos;
 
     AppendTimes(
-            RequestMonitor watch, String topic, TopicPartition id, RequestOrigin origin, Consumer<AppendResult> then) {
-        this.watch = watch;
+            RequestMonitor monitor,
+            String topic,
+            TopicPartition id,
+            RequestOrigin origin,
+            Consumer<AppendResult> then) {
+        this.monitor = monitor;
         this.topic = topic;
         this.id = id;
         this.origin = origin;
@@ -49,7 +53,7 @@ final class AppendTimes implements AppendProgress {
         knownNanos = System.nanoTime();
         then.accept(result);
         answeredNanos = System.nanoTime();
-        watch.appended(this, origin);
+        monitor.appended(this, origin);
     }
 
     boolean wasWritten() {

@@ -15,7 +15,7 @@ final class SlowRequests {
 
     private final BrokerId node;
     private final long slowNanos;
-    private final LogRateLimiter budget = new LogRateLimiter(LINES_PER_SECOND, Duration.ofSeconds(1));
+    private final LogRateLimiter logLimiter = new LogRateLimiter(LINES_PER_SECOND, Duration.ofSeconds(1));
 
     /// @param slowMillis from when on a request is slow; 0: none is
     SlowRequests(BrokerId node, int slowMillis) {
@@ -29,7 +29,7 @@ final class SlowRequests {
 
     /// A request of which only the method is known.
     void call(String method, String outcome, RequestOrigin origin, long nanos) {
-        var leftOut = budget.take(System.nanoTime());
+        var leftOut = logLimiter.take(System.nanoTime());
         if (leftOut.isEmpty()) {
             return;
         }
@@ -50,7 +50,7 @@ final class SlowRequests {
 
     /// An append to a partition that is led here.
     void append(AppendTimes append, RequestOrigin origin) {
-        var leftOut = budget.take(System.nanoTime());
+        var leftOut = logLimiter.take(System.nanoTime());
         if (leftOut.isEmpty()) {
             return;
         }

@@ -50,7 +50,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     /// Refused ones that are still there, and the limit that each of them is beyond.
     private final Map<SocketAddress, String> told = new ConcurrentHashMap<>();
 
-    private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
+    private final LogRateLimiter logLimiter = new LogRateLimiter(1, QUIET);
     private final Counter refusedByNode;
     private final Counter refusedByAddress;
     private final List<Meter> meters = new ArrayList<>();
@@ -115,7 +115,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
 
     private Entry refuse(Optional<SocketAddress> peer, Counter counter, String limit) {
         counter.increment();
-        var leftOut = budget.take(System.nanoTime());
+        var leftOut = logLimiter.take(System.nanoTime());
         if (leftOut.isPresent()) {
             LOG.warn(
                     "a connection of {} was refused: the broker is at its limit of {}; {} more were refused since the"

@@ -94,7 +94,7 @@ final class BrokerServices implements AutoCloseable {
     private final BrokerMetadataPublisher broker;
     private final TopicSettings settings;
     private final ExecutorService executor;
-    private final ResourceStack parts = new ResourceStack();
+    private final ResourceStack resources = new ResourceStack();
     private final ProducerIds producerIds;
     private final OpenStreams openStreams;
     private final List<ServerServiceDefinition> relayed = new ArrayList<>();
@@ -105,7 +105,7 @@ final class BrokerServices implements AutoCloseable {
 
     /// @param executor runs what may block
     /// @param protocols served besides gRPC
-    record Surroundings(
+    record Dependencies(
             ExecutorService executor,
             MeterRegistry registry,
             AccessControl access,
@@ -119,7 +119,7 @@ final class BrokerServices implements AutoCloseable {
             BrokerStorage storage,
             BrokerMetadataPublisher broker,
             TopicSettings settings,
-            Surroundings surroundings)
+            Dependencies dependencies)
             throws NodeStartException {
         this.config = config;
         this.identity = identity;
@@ -128,16 +128,16 @@ final class BrokerServices implements AutoCloseable {
         this.partitions = storage.partitions();
         this.broker = broker;
         this.settings = settings;
-        this.executor = surroundings.executor();
+        this.executor = dependencies.executor();
         this.producerIds = new ProducerIds(
                 config.nodeId(),
                 metadata.requests(),
-                surroundings.access().guard().isOn());
-        this.openStreams = parts.opened(new OpenStreams());
+                dependencies.access().authorizer().isOn());
+        this.openStreams = resources.opened(new OpenStreams());
         try {
-            this.grpc = listen(surroundings.registry(), surroundings.access(), surroundings.protocols());
+            this.grpc = listen(dependencies.registry(), dependencies.access(), dependencies.protocols());
         } catch (NodeStartException | RuntimeException | Error e) {
-            parts.close();
+            resources.close();
             throw e;
         }
     }
@@ -147,12 +147,12 @@ final class BrokerServices implements AutoCloseable {
         var facts = new NodeFacts(identity.clusterId(), config.nodeId(), BuildInfo.VERSION, config.limits());
         var topics = new TopicLookup(metadata.feed(), config.nodeId(), metadata::caughtUp, executor);
         followers.addAll(topics.listeners());
-        var watch = parts.opened(new RequestMonitor(config.nodeId(), config.limits(), registry));
+        var monitor = resources.opened(new RequestMonitor(config.nodeId(), config.limits(), registry));
         var memory = new RequestMemory(config.limits());
         var unread = RequestMemory.ofTheTransport(config.limits());
-        var surroundings =
-                new BatchAppends.Dependencies(memory, storage.reserve(), watch, new RefusedAppends(), access.guard());
-        var relay = parts.opened(new Relay(
+        var dependencies = new BatchAppends.Dependencies(
+                memory, storage.reserve(), monitor, new RefusedAppends(), access.authorizer());
+        var relay = resources.opened(new Relay(
                 identity,
                 metadata.tls(),
                 metadata::internalAddress,
@@ -163,27 +163,28 @@ final class BrokerServices implements AutoCloseable {
         // Complete before any coordinator follows the metadata.
         var offsets = new CompletableFuture<GroupServices>();
         var transactions = transactions(topics, openings, relay, offsets);
-        var appends = new BatchAppends(metadata.feed(), settings, partitions, surroundings, transactions.open());
-        var producer = parts.opened(producer(facts, topics, appends, watch, Optional.of(relay)));
-        var consumer = parts.opened(consumer(facts, topics, Optional.of(relay), unread));
+        var appends = new BatchAppends(metadata.feed(), settings, partitions, dependencies, transactions.open());
+        var producer = resources.opened(producer(facts, topics, appends, monitor, Optional.of(relay)));
+        var consumer = resources.opened(consumer(facts, topics, Optional.of(relay), unread));
         // What other brokers pass on is served without a relay: it goes no further.
         var known = topics.forBrokers();
-        relayed.add(producer(facts, known, appends, watch, Optional.empty()).definition());
-        relayed.add(
-                parts.opened(consumer(facts, known, Optional.empty(), unread)).definition(Optional.empty()));
+        relayed.add(producer(facts, known, appends, monitor, Optional.empty()).definition());
+        relayed.add(resources
+                .opened(consumer(facts, known, Optional.empty(), unread))
+                .definition(Optional.empty()));
         relayed.add(new DeleteRecordsCalls(known, partitions, executor, Optional.empty()).relayedDefinition());
-        var groups = parts.opened(new GroupServices(
+        var groups = resources.opened(new GroupServices(
                 groups(config),
                 topics,
                 partitions,
                 metadata.requests(),
                 openings,
-                new GroupServices.Ways(relay, consumer::offsets),
+                new GroupServices.Remote(relay, consumer::offsets),
                 executor,
                 transactions.open()));
         offsets.complete(groups);
         if (config.logs().groupLag() != LagDetail.OFF) {
-            parts.opened(groups.meters(
+            resources.opened(groups.meters(
                     registry, config.logs().groupLag(), config.logs().groupLagInterval()));
         }
         followers.add(groups.coordinators());
@@ -193,14 +194,14 @@ final class BrokerServices implements AutoCloseable {
                 partitions,
                 storage.reserve(),
                 groups.coordinators(),
-                new ReplicaReporter.Appends(surroundings.refused(), watch.slowest()),
+                new ReplicaReporter.Appends(dependencies.refused(), monitor.slowest()),
                 registry);
-        var inquiry = new BrokerFanOut(identity, metadata.connections(), executor);
-        var reports = new BrokerReports(identity, report, inquiry);
-        var connections = parts.opened(new ClientConnections(config.limits().clients(), registry));
-        var rates = parts.opened(new TopicRates(partitions, relay.timers()));
+        var fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
+        var reports = new BrokerReports(identity, report, fanOut);
+        var connections = resources.opened(new ClientConnections(config.limits().clients(), registry));
+        var rates = resources.opened(new TopicRates(partitions, relay.timers()));
         var own = new LocalObservations(partitions, storage.reserve(), rates, connections.clients());
-        var observations = new BrokerObservations(identity, own, inquiry);
+        var observations = new BrokerObservations(identity, own, fanOut);
         forNodes.add(new BrokerApi(identity, metadata.feed(), broker, partitions, report, own).definition());
         var versions = new NodeVersions(identity, metadata.controllers(), metadata.connections(), executor);
         var flapping = new FlappingReplicas(System::nanoTime);
@@ -215,46 +216,46 @@ final class BrokerServices implements AutoCloseable {
                 observations,
                 partitions,
                 new DeleteRecordsCalls(topics, partitions, executor, Optional.of(relay)),
-                new RecordSkips(topics, new LostOffsets(identity, partitions, inquiry)),
+                new RecordSkips(topics, new LostOffsets(identity, partitions, fanOut)),
                 config.newTopics(),
                 executor);
         var quorum = metadata.quorumService();
         var snapshots =
                 new Snapshots(topics, metadata.controllers(), quorum::voters, reports, versions, flapping, times);
-        var quotas = parts.opened(new Quotas(System::nanoTime, registry));
+        var quotas = resources.opened(new Quotas(System::nanoTime, registry));
         followers.add(quotas);
-        var arrivals = new InboundRequestLimiter(config.limits());
-        watch.measure("unread", unread::bytesInUse);
-        watch.measure("append", memory::bytesInUse);
-        watch.measure("arriving", arrivals::bytesInUse);
+        var limiter = new InboundRequestLimiter(config.limits());
+        monitor.measure("unread", unread::bytesInUse);
+        monitor.measure("append", memory::bytesInUse);
+        monitor.measure("arriving", limiter::bytesInUse);
         var transactionApi = transactions.api(new ServiceLogs(producer, groups.port()), memory);
-        var spread = new MetadataPropagation(identity, metadata.feed(), metadata.connections(), executor);
+        var propagation = new MetadataPropagation(identity, metadata.feed(), metadata.connections(), executor);
         List<ServerServiceDefinition> services = List.of(
                 producer.definition(),
                 consumer.definition(Optional.of(groups.port())),
                 groups.api().definition(),
                 transactionApi.definition(),
                 admin.definition(),
-                new AccessApi(topics, metadata.requests(), spread, access, executor).definition(),
+                new AccessApi(topics, metadata.requests(), propagation, access, executor).definition(),
                 new ClusterApi(facts, metadata.requests(), snapshots, OpenPorts.notices(config), observations, executor)
                         .definition(),
                 new ExplainApi(snapshots, groups.api(), transactionApi, access.fixed()).definition(),
                 quorum.definition());
-        var threads = parts.opened(new ClientThreads());
-        parts.opened(listeners);
+        var threads = resources.opened(new ClientThreads());
+        resources.opened(listeners);
         AccessControl.requireRows(services);
         // The last one sees a call first.
         var guards = new ArrayList<ServerInterceptor>();
         guards.add(new QuotaInterceptor(quotas, chargingThemselves(protocols), openStreams, executor));
-        guards.addAll(access.doors());
-        guards.add(new MonitoringInterceptor(watch, config.limits()));
+        guards.addAll(access.interceptors());
+        guards.add(new MonitoringInterceptor(monitor, config.limits()));
         guards.add(connections);
         var opened = open(
                 ClientProtocols.grpc(config),
                 address -> new GrpcListener(
                         address,
-                        metadata.tls().clientPort(connections, arrivals),
-                        arrivals,
+                        metadata.tls().clientPort(connections, limiter),
+                        limiter,
                         config.limits(),
                         connections.clients(),
                         guards,
@@ -274,21 +275,21 @@ final class BrokerServices implements AutoCloseable {
                                     opened.local(),
                                     producerIds,
                                     new BatchAppends(
-                                            metadata.feed(), settings, partitions, surroundings, transactions.open()),
+                                            metadata.feed(), settings, partitions, dependencies, transactions.open()),
                                     new PartitionReads(partitions),
                                     partitions,
                                     groups.local(),
                                     transactions.local()),
                             new ServedBroker.Bounds(
                                     connections, RequestMemory.ofTheTransport(config.limits()), memory, quotas),
-                            access.logins(),
-                            access.guard(),
+                            access.authenticator(),
+                            access.authorizer(),
                             new ServedBroker.Means(
                                     executor,
                                     relay.timers(),
                                     ReplicationClock.SYSTEM,
                                     registry,
-                                    watch,
+                                    monitor,
                                     threads,
                                     metadata.tls().clientContext())));
         }
@@ -298,7 +299,7 @@ final class BrokerServices implements AutoCloseable {
     /// @param offsets write the markers of `__offsets`
     private TransactionServices transactions(
             TopicLookup topics, TopicOpenings openings, Relay relay, CompletableFuture<GroupServices> offsets) {
-        var transactions = parts.opened(new TransactionServices(
+        var transactions = resources.opened(new TransactionServices(
                 topics,
                 partitions,
                 (id, marker, epochRises, deadlineNanos) -> OffsetsTopic.in(topics.image())
@@ -382,7 +383,7 @@ final class BrokerServices implements AutoCloseable {
     }
 
     private ProducerApi producer(
-            NodeFacts facts, TopicLookup topics, BatchAppends appends, RequestMonitor watch, Optional<Relay> relay) {
+            NodeFacts facts, TopicLookup topics, BatchAppends appends, RequestMonitor monitor, Optional<Relay> relay) {
         return new ProducerApi(
                 facts,
                 openStreams,
@@ -390,7 +391,7 @@ final class BrokerServices implements AutoCloseable {
                 settings,
                 appends,
                 producerIds,
-                watch,
+                monitor,
                 relay,
                 new DataPlane(storage.buffers()));
     }
@@ -446,6 +447,6 @@ final class BrokerServices implements AutoCloseable {
 
     @Override
     public void close() {
-        parts.close();
+        resources.close();
     }
 }

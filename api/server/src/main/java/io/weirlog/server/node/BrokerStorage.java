@@ -36,12 +36,12 @@ final class BrokerStorage implements AutoCloseable {
     private static final int SHARD_INBOX_APPENDS_MAX = 16_384;
     private static final Duration RETENTION_INTERVAL = Duration.ofMinutes(1);
 
-    private final ResourceStack parts = new ResourceStack();
-    private final BrokerDirectories folders;
+    private final ResourceStack resources = new ResourceStack();
+    private final BrokerDirectories directories;
     private final MetadataIsrController isrController;
     private final DiskReserve reserve;
     private final BufferSource buffers = new PooledBuffers();
-    private final StreamThreads streamThreads = parts.opened(new StreamThreads());
+    private final StreamThreads streamThreads = resources.opened(new StreamThreads());
     private final ReplicaManager partitions;
     private final BrokerId self;
     private final NodeMetadata metadata;
@@ -53,20 +53,20 @@ final class BrokerStorage implements AutoCloseable {
         this.metadata = metadata;
         var logs = config.logs();
         try {
-            folders = parts.opened(BrokerDirectories.open(logs.directories(), config.dataDir(), identity));
-            folders.directories().stream()
+            directories = resources.opened(BrokerDirectories.open(logs.directories(), config.dataDir(), identity));
+            directories.directories().stream()
                     .filter(directory -> directory.problem().isEmpty())
                     .map(DataDirectory::path)
                     .forEach(path -> watches.put(
                             path,
                             metadata.disks().watch(path, path.resolve("..").normalize(), () -> 0)));
-            isrController = parts.opened(new MetadataIsrController(config.nodeId(), metadata.client()));
-            reserve = parts.opened(new DiskReserve(
-                    folders.directories().stream().map(DataDirectory::path).toList(),
+            isrController = resources.opened(new MetadataIsrController(config.nodeId(), metadata.client()));
+            reserve = resources.opened(new DiskReserve(
+                    directories.directories().stream().map(DataDirectory::path).toList(),
                     logs.diskReserveBytes(),
                     registry,
                     DiskReserve.DISKS));
-            var transport = parts.opened(new BrokerTransport(
+            var transport = resources.opened(new BrokerTransport(
                     identity,
                     metadata.tls(),
                     id -> metadata.feed().image().broker(id),
@@ -74,11 +74,11 @@ final class BrokerStorage implements AutoCloseable {
                     streamThreads,
                     NodeBroker.STORED_MESSAGE_BYTES_MAX,
                     buffers));
-            partitions = parts.opened(new ReplicaManager(
+            partitions = resources.opened(new ReplicaManager(
                     config.nodeId(),
                     new TimedStorage(new FileStorage(), this::watchOf),
                     new ReplicaManagerConfig(
-                            folders.directories(),
+                            directories.directories(),
                             config.limits().shards(),
                             SHARD_INBOX_APPENDS_MAX,
                             logs.sync(),
@@ -98,10 +98,10 @@ final class BrokerStorage implements AutoCloseable {
                     isrController));
             partitions.scrubber().start(logs.scrub());
         } catch (IOException e) {
-            parts.close();
+            resources.close();
             throw new NodeStartException("cannot use the data directories: " + e.getMessage(), e);
         } catch (NodeStartException | RuntimeException | Error e) {
-            parts.close();
+            resources.close();
             throw e;
         }
     }
@@ -129,12 +129,12 @@ final class BrokerStorage implements AutoCloseable {
 
     /// The ids of the data directories that can be used.
     List<UUID> directoryIds() {
-        return folders.ids();
+        return directories.ids();
     }
 
     /// The generations that those directories had at the start, by their ids.
     Map<UUID, Long> generations() {
-        return MetadataGenerations.found(partitions.generations(), folders.idsByPath());
+        return MetadataGenerations.found(partitions.generations(), directories.idsByPath());
     }
 
     DiskReserve reserve() {
@@ -152,11 +152,11 @@ final class BrokerStorage implements AutoCloseable {
         partitions
                 .generations()
                 .begin(new MetadataGenerations(
-                        self, epoch, folders.idsByPath(), metadata.client(), metadata.feed()::image));
+                        self, epoch, directories.idsByPath(), metadata.client(), metadata.feed()::image));
     }
 
     @Override
     public void close() {
-        parts.close();
+        resources.close();
     }
 }

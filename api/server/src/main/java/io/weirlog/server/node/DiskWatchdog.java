@@ -36,7 +36,7 @@ final class DiskWatchdog implements AutoCloseable {
     private final MeterRegistry registry;
     private final List<Disk> disks = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final ResourceStack parts = new ResourceStack();
+    private final ResourceStack resources = new ResourceStack();
     private final ScheduledExecutorService thread = executor("weirlog-disk-watchdog");
 
     private record Disk(Path directory, DiskWatch watch, LongSupplier otherWaitMillis) {}
@@ -73,7 +73,7 @@ final class DiskWatchdog implements AutoCloseable {
         var prober = executor("weirlog-disk-probe");
         var _ = prober.scheduleWithFixedDelay(
                 new Probe(probed.resolve(PROBE), watch), 0, PROBE_MILLIS, TimeUnit.MILLISECONDS);
-        parts.opened((AutoCloseable) () -> {
+        resources.opened((AutoCloseable) () -> {
             prober.shutdown();
             var _ = prober.awaitTermination(PROBE_MILLIS, TimeUnit.MILLISECONDS);
         });
@@ -85,7 +85,7 @@ final class DiskWatchdog implements AutoCloseable {
                 .description(description)
                 .tag("directory", directory.toString())
                 .register(registry);
-        parts.opened((AutoCloseable) () -> registry.remove(gauge));
+        resources.opened((AutoCloseable) () -> registry.remove(gauge));
     }
 
     /// Runs the listener after each look, until the result is closed. It must not wait for a disk.
@@ -154,6 +154,6 @@ final class DiskWatchdog implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdown();
-        parts.close();
+        resources.close();
     }
 }

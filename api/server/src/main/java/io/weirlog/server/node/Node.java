@@ -56,7 +56,7 @@ public final class Node implements AutoCloseable {
     private static final long LAST_TASKS_SECONDS_MAX = 2;
 
     private final NodeConfig config;
-    private final ResourceStack parts = new ResourceStack();
+    private final ResourceStack resources = new ResourceStack();
     private final String clusterId;
     private final NodeMetadata metadata;
     private final InternalListener internal;
@@ -73,33 +73,33 @@ public final class Node implements AutoCloseable {
         // Before anything is opened: a node must not start without a protocol that is configured.
         var protocols = ClientProtocols.configured(config, ports);
         try {
-            var directory = parts.opened(
+            var directory = resources.opened(
                     NodeDirectory.open(config.dataDir(), config.nodeId(), config.clusterId(), !config.joinsOthers()));
             clusterId = directory.clusterId();
             var identity = new NodeIdentity(clusterId, config.nodeId());
             var executor = Executors.newVirtualThreadPerTaskExecutor();
-            parts.opened((AutoCloseable) () -> stop(executor));
-            var meters = parts.opened(new NodeMeters(config.nodeId()));
+            resources.opened((AutoCloseable) () -> stop(executor));
+            var meters = resources.opened(new NodeMeters(config.nodeId()));
             Gauge.builder("weirlog.version", () -> 1)
                     .description("1, with the version that runs")
                     .tag("version", BuildInfo.VERSION)
                     .register(meters.registry());
             http = openHttp(meters);
             var ownHost = reachable(config.cluster().internalHost());
-            var tls = parts.opened(
+            var tls = resources.opened(
                     NodeTls.open(config.network().tls(), new NodeTls.Own(ownHost, internalName()), meters.registry()));
-            metadata = parts.opened(
+            metadata = resources.opened(
                     new NodeMetadata(config, identity, tls, directory.metadata(), executor, meters.registry()));
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
             offered.add(new NodeApi(identity)::definition);
-            internal = parts.opened(listen(config, tls, offered, executor));
+            internal = resources.opened(listen(config, tls, offered, executor));
             metadata.controllers().listening(new Endpoint(ownHost, internal.port()));
-            var control = parts.opened(
+            var control = resources.opened(
                     AccessControl.open(config.network().auth(), metadata.feed(), meters.registry(), executor));
             access.set(Optional.of(control));
             broker = config.is(Role.BROKER)
-                    ? Optional.of(parts.opened(new NodeBroker(
+                    ? Optional.of(resources.opened(new NodeBroker(
                             config, identity, directory.cleanStop(), metadata, executor, meters, control, protocols)))
                     : Optional.empty();
             broker.ifPresent(part -> {
@@ -120,7 +120,7 @@ public final class Node implements AutoCloseable {
             OpenPorts.notices(config).forEach(notice -> LOG.info("{}", notice));
             LOG.info("node {} of cluster {} is ready at {}", config.nodeId(), clusterId, clientAddress());
         } catch (NodeStartException | RuntimeException | Error e) {
-            parts.close();
+            resources.close();
             throw e;
         }
     }
@@ -157,14 +157,14 @@ public final class Node implements AutoCloseable {
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
         http.ifPresent(port -> {
-            HttpAuthorizer door = (client, authorization) ->
+            HttpAuthorizer httpAuthorizer = (client, authorization) ->
                     access.get().flatMap(control -> control.strangerRefusal(client, authorization));
             if (network.httpRecords()) {
                 port.serve(JsonApi.whole(
-                        served.localClients(), names, network.console().maskedFields(), door));
+                        served.localClients(), names, network.console().maskedFields(), httpAuthorizer));
                 LOG.info("topics and records are served over HTTP too, to everybody who reaches that port");
             } else if (console) {
-                port.serve(JsonApi.watching(served.localClients(), names, door));
+                port.serve(JsonApi.watching(served.localClients(), names, httpAuthorizer));
             }
             if (console) {
                 port.serveConsole();
@@ -188,7 +188,7 @@ public final class Node implements AutoCloseable {
         var host = config.network().clientHost();
         try {
             var address = new InetSocketAddress(host, port.getAsInt());
-            var opened = parts.opened(
+            var opened = resources.opened(
                     HttpPort.open(address, meters, () -> readiness.get().state(), this::observerRefusal));
             LOG.info("metrics and probes are at http://{}", new Endpoint(host, opened.port()));
             return Optional.of(opened);
@@ -224,13 +224,13 @@ public final class Node implements AutoCloseable {
             throws NodeStartException {
         var host = config.cluster().internalHost();
         int port = config.network().internalPort();
-        var arrivals = new InboundRequestLimiter(config.limits());
+        var limiter = new InboundRequestLimiter(config.limits());
         var streams = ReplicationApi.streams();
         try {
             return new InternalListener(
                     new InetSocketAddress(host, port),
-                    tls.internalPort(arrivals, streams),
-                    arrivals,
+                    tls.internalPort(limiter, streams),
+                    limiter,
                     streams,
                     services,
                     executor,
@@ -323,7 +323,7 @@ public final class Node implements AutoCloseable {
         if (!closed) {
             closed = true;
             broker.ifPresentOrElse(NodeBroker::drain, () -> metadata.awaitDispensable(config.shutdownGrace()));
-            parts.close();
+            resources.close();
         }
     }
 }

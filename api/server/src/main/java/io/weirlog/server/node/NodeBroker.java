@@ -64,7 +64,7 @@ final class NodeBroker implements AutoCloseable {
     private final NodeIdentity identity;
     private final NodeMetadata metadata;
     private final Path cleanStop;
-    private final ResourceStack parts = new ResourceStack();
+    private final ResourceStack resources = new ResourceStack();
     private final BrokerStorage storage;
     private final ReplicaManager partitions;
     private final ReplicationApi replication;
@@ -73,7 +73,7 @@ final class NodeBroker implements AutoCloseable {
     private final UUID incarnation = UUID.randomUUID();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private volatile @Nullable BrokerLifecycleManager life;
+    private volatile @Nullable BrokerLifecycleManager lifecycle;
     /// There once the broker serves clients.
     private volatile @Nullable CatchUp catchUp;
 
@@ -96,11 +96,11 @@ final class NodeBroker implements AutoCloseable {
         this.metadata = metadata;
         this.cleanStop = cleanStop;
         var registry = meters.registry();
-        this.storage = parts.opened(new BrokerStorage(config, identity, metadata, registry));
+        this.storage = resources.opened(new BrokerStorage(config, identity, metadata, registry));
         try {
             this.partitions = storage.partitions();
-            parts.opened(new BrokerMeters(registry, partitions));
-            var replicationMeters = parts.opened(
+            resources.opened(new BrokerMeters(registry, partitions));
+            var replicationMeters = resources.opened(
                     new ReplicationMeters(registry, partitions, config.logs().metricsPerPartition()));
             meters.beforeScrape(replicationMeters::refresh);
             var _ = partitions.failure().thenAccept(failure::complete);
@@ -112,16 +112,16 @@ final class NodeBroker implements AutoCloseable {
                     storage.streamThreads());
             var settings = new TopicSettings(config.logs().producerExpiration());
             this.broker = new BrokerMetadataPublisher(config.nodeId(), partitions, settings);
-            this.services = parts.opened(new BrokerServices(
+            this.services = resources.opened(new BrokerServices(
                     config,
                     identity,
                     metadata,
                     storage,
                     broker,
                     settings,
-                    new BrokerServices.Surroundings(executor, registry, access, protocols)));
+                    new BrokerServices.Dependencies(executor, registry, access, protocols)));
         } catch (NodeStartException | RuntimeException | Error e) {
-            parts.close();
+            resources.close();
             throw e;
         }
     }
@@ -162,9 +162,9 @@ final class NodeBroker implements AutoCloseable {
             var registered = registration(internal).register(cleanStop);
             storage.registered(registered.epoch());
             services.registered(registered.epoch());
-            parts.opened(metadata.feed().subscribe(broker));
+            resources.opened(metadata.feed().subscribe(broker));
             services.followers()
-                    .forEach(follower -> parts.opened(metadata.feed().subscribe(follower)));
+                    .forEach(follower -> resources.opened(metadata.feed().subscribe(follower)));
             awaitOpen(registered.index());
             partitions.recovered();
             OpenFileLimit.ofThisProcess()
@@ -177,7 +177,7 @@ final class NodeBroker implements AutoCloseable {
                     registered.epoch(),
                     incarnation,
                     watchDisks());
-            life = begun;
+            lifecycle = begun;
             var _ = begun.failure().thenAccept(failure::complete);
             while (!begun.awaitInService(IN_SERVICE_REPORT_INTERVAL)) {
                 if (begun.failure().isDone()) {
@@ -216,9 +216,9 @@ final class NodeBroker implements AutoCloseable {
                 new ArrayBlockingQueue<>(1),
                 Thread.ofPlatform().daemon().name("weirlog-bar").factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
-        parts.opened((AutoCloseable) thread::shutdown);
+        resources.opened((AutoCloseable) thread::shutdown);
         var late = new LateDisks(broker, partitions, storage.watches(), DiskWatchdog::nowMillis, thread);
-        parts.opened(metadata.disks().afterEachLook(late::tick));
+        resources.opened(metadata.disks().afterEachLook(late::tick));
         return late;
     }
 
@@ -267,7 +267,7 @@ final class NodeBroker implements AutoCloseable {
     }
 
     Readiness.State readiness() {
-        var begun = life;
+        var begun = lifecycle;
         if (stopping.getCount() == 0) {
             return new Readiness.State.NotReady("the node is stopping");
         }
@@ -322,7 +322,7 @@ final class NodeBroker implements AutoCloseable {
     /// Gives up the leaderships that somebody else can have, and tells the clients.
     void drain() {
         stopping.countDown();
-        var begun = life;
+        var begun = lifecycle;
         if (begun != null) {
             try {
                 if (!begun.drain(config.shutdownGrace())) {
@@ -337,8 +337,8 @@ final class NodeBroker implements AutoCloseable {
 
     @Override
     public void close() {
-        parts.close();
-        var begun = life;
+        resources.close();
+        var begun = lifecycle;
         if (begun == null) {
             return;
         }

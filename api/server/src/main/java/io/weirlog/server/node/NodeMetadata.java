@@ -69,7 +69,7 @@ final class NodeMetadata implements AutoCloseable {
     private final NodeIdentity identity;
     private final NodeTls tls;
     private final DiskWatchdog disks;
-    private final ResourceStack parts = new ResourceStack();
+    private final ResourceStack resources = new ResourceStack();
     private final Optional<MetadataQuorum> quorum;
     private final NodeConnections connections;
     private final Controllers controllers;
@@ -99,36 +99,36 @@ final class NodeMetadata implements AutoCloseable {
         startsEmpty = !Files.exists(directory.resolve("raft"));
         quorum = new QuorumStart(config, identity, tls, directory, executor)
                 .start(meters)
-                .map(parts::opened);
-        disks = parts.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
-        connections = parts.opened(new NodeConnections(tls, executor));
+                .map(resources::opened);
+        disks = resources.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
+        connections = resources.opened(new NodeConnections(tls, executor));
         var ownMember = quorum.map(own ->
-                parts.opened(new LocalQuorumMember(own, disks.watch(directory, directory, own::flushWaitMillis))));
+                resources.opened(new LocalQuorumMember(own, disks.watch(directory, directory, own::flushWaitMillis))));
         controllers = new Controllers(
                 config.nodeId(), internalAddresses(config), ownMember.map(own -> (Supplier<QuorumRole>) own::role));
         feed = quorum.map(own -> (MetadataFeed) own.feed())
-                .orElseGet(() -> parts.opened(new RemoteFeed(identity, controllers, connections, new LocalFeed())));
+                .orElseGet(() -> resources.opened(new RemoteFeed(identity, controllers, connections, new LocalFeed())));
         var own = new CompletableFuture<Submitter>();
         var router = new ProposalRouter(
                 identity,
                 controllers,
                 connections,
                 quorum.map(_ -> command -> own.join().submit(command)));
-        var proposing = parts.opened(new ProposingClient(router, PROPOSAL_MAX, executor));
+        var proposing = resources.opened(new ProposingClient(router, PROPOSAL_MAX, executor));
         var waiters = new IndexWaiters(executor);
-        parts.opened(feed.subscribe(waiters));
-        parts.opened(feed.subscribe(controllers));
-        parts.opened(new ClusterMeters(meters, feed::image));
+        resources.opened(feed.subscribe(waiters));
+        resources.opened(feed.subscribe(controllers));
+        resources.opened(new ClusterMeters(meters, feed::image));
         newest = new MetadataBarrier(identity, controllers, connections, waiters, quorum.map(member ->
                 (Supplier<CompletableFuture<Long>>) member::newestIndex));
         client = new ReadYourWritesClient(proposing, waiters, () -> feed.image().featureLevel());
         requests = new ReadYourWritesClient(
-                parts.opened(new ProposingClient(router, PROPOSAL_MAX, executor, controllers::outage)),
+                resources.opened(new ProposingClient(router, PROPOSAL_MAX, executor, controllers::outage)),
                 waiters,
                 () -> feed.image().featureLevel());
         if (quorum.isPresent()) {
             var liveness = config.cluster().liveness();
-            var controller = parts.opened(new Controller(
+            var controller = resources.opened(new Controller(
                     quorum.get()::role,
                     quorum.get()::submit,
                     feed,
@@ -138,14 +138,14 @@ final class NodeMetadata implements AutoCloseable {
                             EAGER_HEARTBEAT_MILLIS),
                     config.cluster().balance()));
             own.complete(controller);
-            parts.opened(new InternalTopicMaintenance(
+            resources.opened(new InternalTopicMaintenance(
                     quorum.get()::role,
                     quorum.get()::submit,
                     feed,
                     config.coordination().topicCheckInterval()));
             var member = ownMember.orElseThrow();
-            var feeds = parts.opened(new FeedServer(feed, () -> hearsFromActive(member.role())));
-            parts.opened(disks.afterEachLook(() -> member.look(() -> new RemoteFeed(
+            var feeds = resources.opened(new FeedServer(feed, () -> hearsFromActive(member.role())));
+            resources.opened(disks.afterEachLook(() -> member.look(() -> new RemoteFeed(
                     identity, controllers, connections, quorum.get().feed()))));
             var _ = quorum.get().removed().thenRunAsync(() -> followOthers(quorum.get(), feeds), executor);
             services.add(
@@ -163,7 +163,7 @@ final class NodeMetadata implements AutoCloseable {
     private synchronized void followOthers(MetadataQuorum former, FeedServer feeds) {
         if (!closed) {
             feeds.end();
-            parts.opened(new RemoteFeed(identity, controllers, connections, former.feed()));
+            resources.opened(new RemoteFeed(identity, controllers, connections, former.feed()));
         }
     }
 
@@ -354,6 +354,6 @@ final class NodeMetadata implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        parts.close();
+        resources.close();
     }
 }

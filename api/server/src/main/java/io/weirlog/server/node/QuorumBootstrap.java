@@ -61,13 +61,13 @@ final class QuorumBootstrap {
             long reportedNanos = System.nanoTime();
             while (true) {
                 switch (decision.judge(ask(others, connections))) {
-                    case BootstrapDecision.Verdict.Forms() -> {
+                    case BootstrapDecision.Result.Forms() -> {
                         return true;
                     }
-                    case BootstrapDecision.Verdict.Joins() -> {
+                    case BootstrapDecision.Result.Joins() -> {
                         return false;
                     }
-                    case BootstrapDecision.Verdict.Waits(var why) -> {
+                    case BootstrapDecision.Result.Waits(var why) -> {
                         if (System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos()) {
                             reportedNanos = System.nanoTime();
                             LOG.warn("{}", why);

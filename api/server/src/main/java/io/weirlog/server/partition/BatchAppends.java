@@ -34,28 +34,32 @@ public final class BatchAppends {
     private final BatchChecks checks;
     private final LocalAppends local;
     private final RefusedAppends refused;
-    private final Authorizer guard;
+    private final Authorizer authorizer;
 
     /// The parts that the appends of all clients share.
     ///
-    /// @param guard authorizes the producer ids of batches
+    /// @param authorizer authorizes the producer ids of batches
     public record Dependencies(
-            RequestMemory memory, DiskReserve disk, RequestMonitor watch, RefusedAppends refused, Authorizer guard) {}
+            RequestMemory memory,
+            DiskReserve disk,
+            RequestMonitor monitor,
+            RefusedAppends refused,
+            Authorizer authorizer) {}
 
     /// @param transactions asked before a batch begins a transaction in its partition
     public BatchAppends(
             MetadataFeed metadata,
             TopicSettings settings,
             ReplicaManager partitions,
-            Dependencies surroundings,
+            Dependencies dependencies,
             OpenTransactions transactions) {
         this.metadata = metadata;
         this.settings = settings;
-        this.memory = surroundings.memory();
+        this.memory = dependencies.memory();
         this.checks = new BatchChecks(memory);
-        this.local = new LocalAppends(metadata, partitions, surroundings, transactions);
-        this.refused = surroundings.refused();
-        this.guard = surroundings.guard();
+        this.local = new LocalAppends(metadata, partitions, dependencies, transactions);
+        this.refused = dependencies.refused();
+        this.authorizer = dependencies.authorizer();
     }
 
     /// Appends one batch to a partition that this broker leads.
@@ -89,19 +93,19 @@ public final class BatchAppends {
     /// The refusal of a batch whose producer id has another owner. A batch without a header is refused later.
     public Optional<Problem> foreignProducer(
             Optional<ClientIdentity> peer, ReceivedPayload batch, boolean inTransaction) {
-        return guard.isOn() && batch.length() >= BatchFormat.HEADER_BYTES
+        return authorizer.isOn() && batch.length() >= BatchFormat.HEADER_BYTES
                 ? foreignProducer(peer, RecordBatch.of(batch.buffer()).producerId(), inTransaction)
                 : Optional.empty();
     }
 
     /// @param peer empty if another broker has judged the append
     public Optional<Problem> foreignProducer(Optional<ClientIdentity> peer, long producerId, boolean inTransaction) {
-        return peer.flatMap(client -> guard.producerRefusal(client, producerId, inTransaction));
+        return peer.flatMap(client -> authorizer.producerRefusal(client, producerId, inTransaction));
     }
 
     /// The same for the `producer.client_id` of plain records.
     public Optional<Problem> foreignName(Optional<ClientIdentity> peer, String name) {
-        return peer.flatMap(client -> guard.producerNameRefusal(client, name));
+        return peer.flatMap(client -> authorizer.producerNameRefusal(client, name));
     }
 
     /// Whether a batch may go to its partition's leader.

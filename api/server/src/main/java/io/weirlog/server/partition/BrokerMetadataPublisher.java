@@ -49,11 +49,6 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     /// The metadata index up to which partitions were handed on; −1 before the first snapshot. Guarded by `lock`.
     private long appliedIndex = NOTHING_YET;
 
-    /// @param producerExpiration `producer.id.expiration.ms`
-    public BrokerMetadataPublisher(BrokerId self, ReplicaManager partitions, Duration producerExpiration) {
-        this(self, partitions, new TopicSettings(producerExpiration));
-    }
-
     public BrokerMetadataPublisher(BrokerId self, ReplicaManager partitions, TopicSettings settings) {
         this.self = self;
         this.partitions = partitions;

@@ -23,7 +23,7 @@ public final class LocalAppends {
     private final ReplicaManager partitions;
     private final LeadershipCheck leading;
     private final DiskReserve disk;
-    private final RequestMonitor watch;
+    private final RequestMonitor monitor;
     private final OpenTransactions transactions;
     private final RefusedAppends refused;
     private final boolean exclusiveTransactions;
@@ -31,16 +31,16 @@ public final class LocalAppends {
     LocalAppends(
             MetadataFeed metadata,
             ReplicaManager partitions,
-            BatchAppends.Dependencies surroundings,
+            BatchAppends.Dependencies dependencies,
             OpenTransactions transactions) {
         this.metadata = metadata;
         this.partitions = partitions;
         this.leading = new LeadershipCheck(partitions);
-        this.disk = surroundings.disk();
-        this.watch = surroundings.watch();
+        this.disk = dependencies.disk();
+        this.monitor = dependencies.monitor();
         this.transactions = transactions;
-        this.refused = surroundings.refused();
-        this.exclusiveTransactions = surroundings.guard().enforces();
+        this.refused = dependencies.refused();
+        this.exclusiveTransactions = dependencies.authorizer().enforces();
     }
 
     /// @param bytes the append's, or another owner of the same: closed as soon as they are not needed any more
@@ -65,7 +65,7 @@ public final class LocalAppends {
                         Optional.empty(),
                         append.imported(),
                         append.deadlineNanos(),
-                        watch.append(batch.topic(), id, append.peer(), result -> {
+                        monitor.append(batch.topic(), id, append.peer(), result -> {
                             if (result instanceof AppendResult.Appended) {
                                 partitions.traffic().written(id.topicId(), batch.offsetCount(), length);
                             }

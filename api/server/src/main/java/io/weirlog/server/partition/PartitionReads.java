@@ -41,7 +41,7 @@ public final class PartitionReads {
 
     private final ReplicaManager partitions;
     private final LeadershipCheck leading;
-    private final LogRateLimiter budget = new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, Duration.ofMinutes(1));
+    private final LogRateLimiter logLimiter = new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, Duration.ofMinutes(1));
 
     public PartitionReads(ReplicaManager partitions) {
         this.partitions = partitions;
@@ -63,18 +63,18 @@ public final class PartitionReads {
         return sure(id, listNow(id, query, isolation), new OffsetResult.Refused(new ReadRefusal.NotLeader()));
     }
 
-    private <T> CompletableFuture<T> sure(TopicPartition id, ProvisionalResult<T> judged, T notLeader) {
-        return judged.in().isEmpty()
-                ? CompletableFuture.completedFuture(judged.outcome())
-                : leading.in(id, judged.in().get()).thenApply(leads -> leads ? judged.outcome() : notLeader);
+    private <T> CompletableFuture<T> sure(TopicPartition id, ProvisionalResult<T> provisional, T notLeader) {
+        return provisional.in().isEmpty()
+                ? CompletableFuture.completedFuture(provisional.outcome())
+                : leading.in(id, provisional.in().get()).thenApply(leads -> leads ? provisional.outcome() : notLeader);
     }
 
     public ProvisionalResult<PartitionReadResult> readNow(PartitionRead read) {
-        var judged = judge(read);
-        if (judged.outcome() instanceof PartitionReadResult.Data data) {
+        var provisional = judge(read);
+        if (provisional.outcome() instanceof PartitionReadResult.Data data) {
             partitions.traffic().read(read.id().topicId(), data.slice().length());
         }
-        return judged;
+        return provisional;
     }
 
     private ProvisionalResult<PartitionReadResult> judge(PartitionRead read) {
@@ -130,7 +130,8 @@ public final class PartitionReads {
     /// Logs a failed read, also that of a slice which [#read] has returned. Clients repeat such reads without end,
     /// so only some are logged.
     public void logFailure(TopicPartition id, IOException failure) {
-        budget.take(System.nanoTime())
+        logLimiter
+                .take(System.nanoTime())
                 .ifPresent(leftOut ->
                         LOG.error("reading {} failed; {} more failed reads were not logged", id, leftOut, failure));
     }

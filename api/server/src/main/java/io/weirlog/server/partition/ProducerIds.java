@@ -49,10 +49,6 @@ public final class ProducerIds {
         }
     }
 
-    public ProducerIds(BrokerId self, MetadataClient metadata) {
-        this(self, metadata, false);
-    }
-
     /// @param owned whether ids carry the mark of their owner: unless `auth.mode` is off
     public ProducerIds(BrokerId self, MetadataClient metadata, boolean owned) {
         this.owned = owned;

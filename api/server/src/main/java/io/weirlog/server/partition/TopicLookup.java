@@ -40,7 +40,7 @@ public final class TopicLookup {
     private final MetadataFeed feed;
     private final BrokerId self;
     /// Empty for what other brokers pass on.
-    private final Optional<MetadataWait> arrivals;
+    private final Optional<MetadataWait> metadataWait;
 
     /// A topic, or a partition of one, as a request names it.
     ///
@@ -61,10 +61,10 @@ public final class TopicLookup {
         this(feed, self, Optional.of(new MetadataWait(caughtUp, executor)));
     }
 
-    private TopicLookup(MetadataFeed feed, BrokerId self, Optional<MetadataWait> arrivals) {
+    private TopicLookup(MetadataFeed feed, BrokerId self, Optional<MetadataWait> metadataWait) {
         this.feed = feed;
         this.self = self;
-        this.arrivals = arrivals;
+        this.metadataWait = metadataWait;
     }
 
     /// For what other brokers pass on. They know the partitions that they name: what this broker does not know, it
@@ -75,7 +75,7 @@ public final class TopicLookup {
 
     /// To be told of changes of the metadata.
     public List<MetadataListener> listeners() {
-        return List.copyOf(arrivals.stream().toList());
+        return List.copyOf(metadataWait.stream().toList());
     }
 
     /// Completes at once if all of these can be found, or else as soon as they can, or as it is certain that they
@@ -97,7 +97,7 @@ public final class TopicLookup {
     }
 
     private CompletableFuture<Void> once(BooleanSupplier arrived) {
-        return arrivals.map(known -> known.await(arrived)).orElseGet(() -> CompletableFuture.completedFuture(null));
+        return metadataWait.map(known -> known.await(arrived)).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     /// Goes on with a call once that is complete: at once and here if it is, so that nothing is left unanswered
@@ -147,7 +147,7 @@ public final class TopicLookup {
             return new Found.Nothing(ServerProblems.invalidRequest("the request names no topic"));
         }
         var found = findNow(name, topicId, partition);
-        return arrivals.isEmpty() && found instanceof Found.Nothing
+        return metadataWait.isEmpty() && found instanceof Found.Nothing
                 ? new Found.Nothing(ServerProblems.opening(name, partition.orElse(0)))
                 : found;
     }
@@ -215,7 +215,7 @@ public final class TopicLookup {
     /// What a broker says that does not lead the partition, or not yet: who does. A leader that is still opening
     /// its log is ready soon. A partition that was found before and is not there any more was deleted.
     public Problem notLeader(String topic, TopicPartition id) {
-        if (arrivals.isPresent() && image().partition(id).isEmpty()) {
+        if (metadataWait.isPresent() && image().partition(id).isEmpty()) {
             return ServerProblems.unknownTopic(topic);
         }
         return leader(id)

@@ -54,14 +54,14 @@ public final class InternalListener implements AutoCloseable {
         }
     }
 
-    /// @param arrivals bounds what comes in, where `security` lets it see the connections
+    /// @param limiter bounds what comes in, where `security` lets it see the connections
     /// @param streams get the connections that do not speak HTTP/2
     /// @param messageBytesMax the largest message that another node may send
     /// @param relayedCallsMax calls of clients that another node may pass on at the same time
     public InternalListener(
             InetSocketAddress address,
             ServerCredentials security,
-            InboundRequestLimiter arrivals,
+            InboundRequestLimiter limiter,
             RawStreams streams,
             List<BindableService> services,
             Executor executor,
@@ -72,7 +72,7 @@ public final class InternalListener implements AutoCloseable {
         var builder = NettyServerBuilder.forAddress(address, security)
                 .executor(executor)
                 .callExecutor(new ByService())
-                .addStreamTracerFactory(arrivals)
+                .addStreamTracerFactory(limiter)
                 .maxConcurrentCallsPerConnection(relayedCallsMax + OWN_CALLS_MAX)
                 .maxInboundMessageSize(Math.max(NodeConnections.MESSAGE_BYTES_MAX, messageBytesMax))
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)

@@ -18,21 +18,21 @@ public final class MetadataPropagation {
 
     private final NodeIdentity identity;
     private final MetadataFeed feed;
-    private final BrokerFanOut inquiry;
+    private final BrokerFanOut fanOut;
 
     /// @param executor may be blocked
     public MetadataPropagation(
             NodeIdentity identity, MetadataFeed feed, NodeConnections connections, ExecutorService executor) {
         this.identity = identity;
         this.feed = feed;
-        this.inquiry = new BrokerFanOut(identity, connections, executor, WAIT_MAX);
+        this.fanOut = new BrokerFanOut(identity, connections, executor, WAIT_MAX);
     }
 
     /// Completes when all have followed the metadata that far, or after two seconds at the latest.
     ///
     /// @param metadataIndex that this broker has reached
     public CompletableFuture<?> reached(long metadataIndex) {
-        return inquiry.ask(
+        return fanOut.ask(
                 feed.image(),
                 _ -> true,
                 () -> true,

@@ -23,7 +23,7 @@ final class QuotaMeters implements AutoCloseable {
     private final MeterRegistry registry;
     private final Map<QuotaKey, Timer> delays = new EnumMap<>(QuotaKey.class);
     private final Map<QuotaKey, Counter> refusals = new EnumMap<>(QuotaKey.class);
-    private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
+    private final LogRateLimiter logLimiter = new LogRateLimiter(1, QUIET);
 
     QuotaMeters(MeterRegistry registry) {
         this.registry = registry;
@@ -57,7 +57,7 @@ final class QuotaMeters implements AutoCloseable {
         if (delay != null) {
             delay.record(owedNanos, TimeUnit.NANOSECONDS);
         }
-        var leftOut = budget.take(nowNanos);
+        var leftOut = logLimiter.take(nowNanos);
         if (leftOut.isPresent()) {
             LOG.info(
                     "{} is beyond its quota {} and waits {} ms; {} more waits since the last time that this was told,"

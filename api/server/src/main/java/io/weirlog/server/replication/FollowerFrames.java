@@ -27,12 +27,12 @@ final class FollowerFrames implements FrameChannel.Peer, FollowerSession.Line {
     private final FrameChannel frames = new FrameChannel(this);
     private final FollowerSession session;
 
-    private FollowerFrames(FollowerSession.Doorkeeper doorkeeper) {
-        this.session = new FollowerSession(doorkeeper, this);
+    private FollowerFrames(FollowerSession.Admission admission) {
+        this.session = new FollowerSession(admission, this);
     }
 
-    static void begin(Channel connection, FollowerSession.Doorkeeper doorkeeper) {
-        var follower = new FollowerFrames(doorkeeper);
+    static void begin(Channel connection, FollowerSession.Admission admission) {
+        var follower = new FollowerFrames(admission);
         follower.frames.use(connection, INITIAL_BYTES_MAX);
         var _ = connection
                 .eventLoop()

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class FollowerSession implements Outbound<ToFollower> {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerSession.class);
 
-    private final Doorkeeper doorkeeper;
+    private final Admission admission;
     private final Line line;
     private final FollowRequests requests;
     private final FollowResponses responses;
@@ -48,7 +48,7 @@ final class FollowerSession implements Outbound<ToFollower> {
     /// Lets the brokers of the cluster in.
     ///
     /// @param isRegistered whether the metadata know a broker of that id
-    record Doorkeeper(
+    record Admission(
             NodeIdentity identity, Predicate<BrokerId> isRegistered, FollowerStreams streams, ReplicationStats stats) {
         private Optional<Problem> check(FollowRequest first) {
             if (!first.hasInitial()) {
@@ -64,9 +64,9 @@ final class FollowerSession implements Outbound<ToFollower> {
         }
     }
 
-    FollowerSession(Doorkeeper doorkeeper, Line line) {
+    FollowerSession(Admission admission, Line line) {
         var aliases = new Aliases();
-        this.doorkeeper = doorkeeper;
+        this.admission = admission;
         this.line = line;
         this.requests = new FollowRequests(aliases);
         this.responses = new FollowResponses(aliases);
@@ -82,13 +82,13 @@ final class FollowerSession implements Outbound<ToFollower> {
             return;
         }
         if (stream == null) {
-            var problem = doorkeeper.check(request);
+            var problem = admission.check(request);
             if (problem.isPresent()) {
-                doorkeeper.stats().refuse(BadInput.STREAM);
+                admission.stats().refuse(BadInput.STREAM);
                 refuse(problem.get());
             } else {
                 var follower = new BrokerId(request.getInitial().getCaller().getFromNodeId());
-                stream = doorkeeper.streams().accept(follower, this);
+                stream = admission.streams().accept(follower, this);
             }
             return;
         }
@@ -104,7 +104,7 @@ final class FollowerSession implements Outbound<ToFollower> {
     /// The follower's broker has sent what cannot be.
     void nonsense(String what) {
         LOG.warn("follower broker {} said nonsense: {}", stream == null ? "?" : stream.follower(), what);
-        doorkeeper.stats().refuse(BadInput.MESSAGE);
+        admission.stats().refuse(BadInput.MESSAGE);
         refuse(ServerProblems.invalidRequest(what));
     }
 
@@ -119,7 +119,7 @@ final class FollowerSession implements Outbound<ToFollower> {
     void ended() {
         ended = true;
         if (stream != null) {
-            doorkeeper.streams().ended(stream);
+            admission.streams().ended(stream);
         }
     }
 

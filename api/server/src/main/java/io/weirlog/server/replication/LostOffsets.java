@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /// Brings an operator's consent to skip lost offsets to all replicas of a partition.
-public record LostOffsets(NodeIdentity identity, ReplicaManager partitions, BrokerFanOut inquiry) {
+public record LostOffsets(NodeIdentity identity, ReplicaManager partitions, BrokerFanOut fanOut) {
     /// Returns what each replica that answered gives up; see [ReplicaManager#skipLost].
     public CompletableFuture<SortedMap<BrokerId, List<OffsetRange>>> skip(
             MetadataImage image, TopicPartition id, OffsetRange within) {
@@ -23,7 +23,7 @@ public record LostOffsets(NodeIdentity identity, ReplicaManager partitions, Brok
                 .setLog(RepairMessages.log(id))
                 .setWithin(RepairMessages.span(within))
                 .build();
-        return inquiry.ask(
+        return fanOut.ask(
                         image,
                         replicas::contains,
                         () -> partitions.skipLost(id, within),

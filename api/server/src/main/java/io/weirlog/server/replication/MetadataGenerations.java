@@ -36,20 +36,20 @@ public record MetadataGenerations(
     }
 
     @Override
-    public OptionalLong recorded(Path folder) {
+    public OptionalLong recorded(Path directory) {
         var now = image.get();
         return Feature.DIRECTORY_GENERATIONS.isIn(now.featureLevel())
-                ? OptionalLong.of(now.state().generations(self).getOrDefault(idOf(folder), 0L))
+                ? OptionalLong.of(now.state().generations(self).getOrDefault(idOf(directory), 0L))
                 : OptionalLong.empty();
     }
 
     @Override
-    public CompletableFuture<?> record(Path folder, long generation) {
+    public CompletableFuture<?> record(Path directory, long generation) {
         return metadata.propose(new MetadataCommand.RecordGeneration(
-                new RequestId(UUID.randomUUID()), self, epoch, idOf(folder), generation));
+                new RequestId(UUID.randomUUID()), self, epoch, idOf(directory), generation));
     }
 
-    private UUID idOf(Path folder) {
-        return Objects.requireNonNull(directoryIds.get(folder));
+    private UUID idOf(Path directory) {
+        return Objects.requireNonNull(directoryIds.get(directory));
     }
 }

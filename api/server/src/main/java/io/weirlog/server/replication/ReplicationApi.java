@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 /// The leaders' end of the streams between brokers: `weirlog.internal.v1.ReplicationService`, and the same messages
 /// in frames ([FrameChannel]). Its calls never block, so they stay on the network's threads.
 public final class ReplicationApi {
-    private final FollowerSession.Doorkeeper doorkeeper;
+    private final FollowerSession.Admission admission;
     private final StreamThreads threads;
 
     /// @param isRegistered whether the metadata know a broker of that id
@@ -37,7 +37,7 @@ public final class ReplicationApi {
             ReplicationStats stats,
             StreamThreads threads) {
         this.threads = threads;
-        this.doorkeeper = new FollowerSession.Doorkeeper(identity, isRegistered, streams, stats);
+        this.admission = new FollowerSession.Admission(identity, isRegistered, streams, stats);
     }
 
     public ServerServiceDefinition definition(BufferSource buffers) {
@@ -63,7 +63,7 @@ public final class ReplicationApi {
         if (threads.areClosing()) {
             FollowerFrames.turnAway(connection, read);
         } else {
-            threads.adopt(connection, read, () -> FollowerFrames.begin(connection, doorkeeper));
+            threads.adopt(connection, read, () -> FollowerFrames.begin(connection, admission));
         }
     }
 
@@ -79,7 +79,7 @@ public final class ReplicationApi {
 
         Call(ServerCallStreamObserver<Framed<FollowResponse>> call) {
             this.call = call;
-            this.session = new FollowerSession(doorkeeper, this);
+            this.session = new FollowerSession(admission, this);
             call.setOnCancelHandler(session::ended);
         }
 

@@ -141,12 +141,12 @@ public final class AclAuthorizer implements Authorizer {
 
     @Override
     public void changed(ClientIdentity client, String call, Message request, Status outcome) {
-        refusals.trail().change(client, call, RequestSummary.of(request), outcome);
+        refusals.auditLog().change(client, call, RequestSummary.of(request), outcome);
     }
 
     @Override
     public void changedRoutinely(ClientIdentity client, String call, String subject, Message request, Status outcome) {
-        refusals.trail().routineChange(client, call, subject, request, outcome);
+        refusals.auditLog().routineChange(client, call, subject, request, outcome);
     }
 
     /// The decision alone: nothing is recorded.

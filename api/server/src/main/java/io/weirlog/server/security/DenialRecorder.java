@@ -16,20 +16,20 @@ public final class DenialRecorder {
     private static final long AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final MeterRegistry registry;
-    private final AuditLog trail;
-    private final LogRateLimiter budget = new LogRateLimiter(LINES_PER_SECOND_MAX, Duration.ofSeconds(1));
-    private final LruCache<What, Long> told = new LruCache<>(REMEMBERED_MAX);
+    private final AuditLog auditLog;
+    private final LogRateLimiter logLimiter = new LogRateLimiter(LINES_PER_SECOND_MAX, Duration.ofSeconds(1));
+    private final LruCache<Denial, Long> told = new LruCache<>(REMEMBERED_MAX);
 
     /// @param what in words, where names are shortened: they may be as long as a request
-    private record What(String principal, String what) {}
+    private record Denial(String principal, String what) {}
 
-    public DenialRecorder(MeterRegistry registry, AuditLog trail) {
+    public DenialRecorder(MeterRegistry registry, AuditLog auditLog) {
         this.registry = registry;
-        this.trail = trail;
+        this.auditLog = auditLog;
     }
 
-    AuditLog trail() {
-        return trail;
+    AuditLog auditLog() {
+        return auditLog;
     }
 
     /// With `auth.mode=observe` it was allowed all the same.
@@ -37,16 +37,19 @@ public final class DenialRecorder {
         count(need instanceof RequiredPermission.Identity ? "identity" : "right", mode);
         var what = AccessProblems.describe(need);
         if (isNews(client, what)) {
-            budget.take(System.nanoTime()).ifPresent(leftOut -> trail.refused(client, what, outcome(mode), leftOut));
+            logLimiter
+                    .take(System.nanoTime())
+                    .ifPresent(leftOut -> auditLog.refused(client, what, outcome(mode), leftOut));
         }
     }
 
     void loginRefused(ClientIdentity client, LoginRefused refused, AuthMode mode) {
         count("login", mode);
         if (isNews(client.unproved(), String.valueOf(refused.getMessage()) + client.peerHost())) {
-            budget.take(System.nanoTime())
+            logLimiter
+                    .take(System.nanoTime())
                     .ifPresent(leftOut ->
-                            trail.refused(client, "log in: " + refused.getMessage(), outcome(mode), leftOut));
+                            auditLog.refused(client, "log in: " + refused.getMessage(), outcome(mode), leftOut));
         }
     }
 
@@ -71,7 +74,7 @@ public final class DenialRecorder {
     }
 
     private boolean isNews(ClientIdentity client, String what) {
-        var key = new What(client.principalName(), what);
+        var key = new Denial(client.principalName(), what);
         long now = System.nanoTime();
         var before = told.get(key);
         if (before.isPresent() && now - before.get() < AGAIN_NANOS) {

@@ -10,7 +10,7 @@ import java.util.Set;
 ///
 /// @param superUsers of this broker's configuration
 public record FixedRights(Set<String> superUsers) {
-    public enum Verdict {
+    public enum Result {
         ALLOWED,
         DENIED,
         /// The rules decide.
@@ -26,13 +26,13 @@ public record FixedRights(Set<String> superUsers) {
         return superUsers.contains(principal) && !principal.equals(ClientIdentity.ANONYMOUS);
     }
 
-    public Verdict verdict(String principal, Operation operation, ResourceType type, String name) {
+    public Result verdict(String principal, Operation operation, ResourceType type, String name) {
         if (isSuper(principal)) {
-            return Verdict.ALLOWED;
+            return Result.ALLOWED;
         }
         // What is in them is of everybody.
         return type == ResourceType.TOPIC && operation == Operation.READ && InternalTopics.isReserved(name)
-                ? Verdict.DENIED
-                : Verdict.OPEN;
+                ? Result.DENIED
+                : Result.OPEN;
     }
 }

@@ -62,7 +62,7 @@ final class IssuerKeys {
 
     static VerificationKeyResolver at(String url, SimpleGet get, Duration askedEvery) {
         var keys = new HttpsJwks(url);
-        keys.setSimpleHttpGet(new PatientGet(get, askedEvery));
+        keys.setSimpleHttpGet(new BackingOffGet(get, askedEvery));
         keys.setDefaultCacheDuration(CACHED_FOR.toSeconds());
         keys.setRetainCacheOnErrorDuration(askedEvery.toSeconds());
         keys.setRefreshReprieveThreshold(askedEvery.toMillis());
@@ -71,12 +71,12 @@ final class IssuerKeys {
 
     /// Leaves an issuer alone for a while that has not answered: every token that comes would ask it again, and wait
     /// for it. Used under the lock of [HttpsJwks].
-    private static final class PatientGet implements SimpleGet {
+    private static final class BackingOffGet implements SimpleGet {
         private final SimpleGet get;
         private final Duration pause;
         private Optional<Long> failedNanos = Optional.empty();
 
-        PatientGet(SimpleGet get, Duration pause) {
+        BackingOffGet(SimpleGet get, Duration pause) {
             this.get = get;
             this.pause = pause;
         }

@@ -25,7 +25,7 @@ public final class BrokerObservations {
 
     private final NodeIdentity identity;
     private final LocalObservations own;
-    private final BrokerFanOut inquiry;
+    private final BrokerFanOut fanOut;
     private final Map<Observed, Asked> latest = new ConcurrentHashMap<>();
 
     private record Asked(long atNanos, CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> answers) {
@@ -35,10 +35,10 @@ public final class BrokerObservations {
         }
     }
 
-    public BrokerObservations(NodeIdentity identity, LocalObservations own, BrokerFanOut inquiry) {
+    public BrokerObservations(NodeIdentity identity, LocalObservations own, BrokerFanOut fanOut) {
         this.identity = identity;
         this.own = own;
-        this.inquiry = inquiry;
+        this.fanOut = fanOut;
     }
 
     /// Takes five seconds at most.
@@ -46,7 +46,7 @@ public final class BrokerObservations {
     /// @param whom the others are not asked
     public CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> ask(
             MetadataImage image, Observed observed, Predicate<BrokerId> whom) {
-        return inquiry.ask(
+        return fanOut.ask(
                 image,
                 whom,
                 () -> own.of(observed),
@@ -61,7 +61,7 @@ public final class BrokerObservations {
     /// @param replicas the topic's partitions that each broker is to read
     public CompletableFuture<BrokerFanOut.Answers<BrokerScrub>> scrub(
             MetadataImage image, UUID id, TopicId topic, Map<BrokerId, List<Integer>> replicas) {
-        return inquiry.ask(
+        return fanOut.ask(
                 image,
                 replicas::containsKey,
                 () -> own.scrub(id, topic, replicas.getOrDefault(identity.nodeId(), List.of())),

@@ -52,18 +52,18 @@ public final class BrokerReporter {
         }
         var since = new HashMap<String, Instant>();
         var full = new ArrayList<String>();
-        reserve.fullFolders().forEach((folder, time) -> {
-            full.add(folder.toString());
-            time.ifPresent(at -> since.put(folder.toString(), at));
+        reserve.fullFolders().forEach((directory, time) -> {
+            full.add(directory.toString());
+            time.ifPresent(at -> since.put(directory.toString(), at));
         });
         var failed = new ArrayList<String>();
         var failedAt = partitions.directoriesFailedAtMillis();
         partitions
                 .dataDirectories()
-                .forEach((folder, reason) -> reason.ifPresent(cause -> {
-                    var text = folder + ": " + cause;
+                .forEach((directory, reason) -> reason.ifPresent(cause -> {
+                    var text = directory + ": " + cause;
                     failed.add(text);
-                    Optional.ofNullable(failedAt.get(folder))
+                    Optional.ofNullable(failedAt.get(directory))
                             .ifPresent(millis -> since.put(text, Instant.ofEpochMilli(millis)));
                 }));
         var loading = groups.loading();

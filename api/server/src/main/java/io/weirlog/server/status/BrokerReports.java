@@ -24,12 +24,12 @@ public final class BrokerReports {
 
     private final NodeIdentity identity;
     private final BrokerReporter own;
-    private final BrokerFanOut inquiry;
+    private final BrokerFanOut fanOut;
 
-    public BrokerReports(NodeIdentity identity, BrokerReporter own, BrokerFanOut inquiry) {
+    public BrokerReports(NodeIdentity identity, BrokerReporter own, BrokerFanOut fanOut) {
         this.identity = identity;
         this.own = own;
-        this.inquiry = inquiry;
+        this.fanOut = fanOut;
     }
 
     /// What came of it.
@@ -70,7 +70,7 @@ public final class BrokerReports {
     /// @param logs at most [#LOGS_MAX] are asked for
     public CompletableFuture<Answers> ask(MetadataImage image, Collection<TopicPartition> logs) {
         var asked = logs.stream().limit(LOGS_MAX).toList();
-        return inquiry.ask(image, _ -> true, () -> own.of(asked), (service, broker) -> {
+        return fanOut.ask(image, _ -> true, () -> own.of(asked), (service, broker) -> {
                     var request = DescribeBrokerRequest.newBuilder().setCaller(identity.callerTo(broker));
                     asked.forEach(id -> request.addLogs(ref(id)));
                     return report(broker, service.describeBroker(request.build()));

@@ -117,8 +117,8 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /// For the port for clients.
-    public ServerCredentials clientPort(ClientConnections connections, InboundRequestLimiter arrivals) {
-        return port("client", active.map(Active::clients), connections::tryEnter, arrivals, Optional.empty());
+    public ServerCredentials clientPort(ClientConnections connections, InboundRequestLimiter limiter) {
+        return port("client", active.map(Active::clients), connections::tryEnter, limiter, Optional.empty());
     }
 
     /// For a port for clients that speak anything but gRPC; empty if TLS is off.
@@ -143,12 +143,12 @@ public final class NodeTls implements AutoCloseable {
     /// For the port for other nodes.
     ///
     /// @param streams get their connections if TLS is off
-    public ServerCredentials internalPort(InboundRequestLimiter arrivals, RawStreams streams) {
+    public ServerCredentials internalPort(InboundRequestLimiter limiter, RawStreams streams) {
         return port(
                 "internal",
                 active.map(Active::nodes),
                 PortNegotiator.Gate.OPEN,
-                arrivals,
+                limiter,
                 Optional.of(streams).filter(_ -> !isOn()));
     }
 
@@ -160,12 +160,12 @@ public final class NodeTls implements AutoCloseable {
             String name,
             Optional<SslContext> context,
             PortNegotiator.Gate gate,
-            InboundRequestLimiter arrivals,
+            InboundRequestLimiter limiter,
             Optional<RawStreams> streams) {
         var begin = context.map(InternalProtocolNegotiators::serverTls)
                 .orElseGet(InternalProtocolNegotiators::serverPlaintext);
         return InternalNettyServerCredentials.create(
-                new PortNegotiator(name, context.isPresent(), begin, gate, arrivals, streams, refusals));
+                new PortNegotiator(name, context.isPresent(), begin, gate, limiter, streams, refusals));
     }
 
     /// A connection to another node's port for nodes, or to this node's own.

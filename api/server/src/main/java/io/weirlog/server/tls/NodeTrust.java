@@ -22,12 +22,12 @@ final class NodeTrust {
 
     /// For connections that this node makes: what it refuses would be known to nobody.
     static X509ExtendedTrustManager outgoing(TlsKeys keys, List<IdentityPattern> nodes, RefusedConnections refusals) {
-        return new Telling("other nodes'", incoming(keys, nodes), refusals);
+        return new ReportingTrustManager("other nodes'", incoming(keys, nodes), refusals);
     }
 
     /// For the quorum's port and connections, whose handshakes happen out of sight.
     static X509ExtendedTrustManager both(TlsKeys keys, List<IdentityPattern> nodes, RefusedConnections refusals) {
-        return new Telling("raft", incoming(keys, nodes), refusals);
+        return new ReportingTrustManager("raft", incoming(keys, nodes), refusals);
     }
 
     static Optional<String> objection(X509Certificate certificate, List<IdentityPattern> nodes) {
@@ -36,12 +36,12 @@ final class NodeTrust {
                 : Optional.of("is not a node's: it has none of the names in tls.node.identity " + nodes);
     }
 
-    private static final class Telling extends X509ExtendedTrustManager {
+    private static final class ReportingTrustManager extends X509ExtendedTrustManager {
         private final String port;
         private final X509ExtendedTrustManager inner;
         private final RefusedConnections refusals;
 
-        Telling(String port, X509ExtendedTrustManager inner, RefusedConnections refusals) {
+        ReportingTrustManager(String port, X509ExtendedTrustManager inner, RefusedConnections refusals) {
             this.port = port;
             this.inner = inner;
             this.refusals = refusals;

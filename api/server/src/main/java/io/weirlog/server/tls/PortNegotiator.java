@@ -44,7 +44,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private final boolean tls;
     private final String port;
     private final Gate gate;
-    private final InboundRequestLimiter arrivals;
+    private final InboundRequestLimiter limiter;
     private final Optional<RawStreams> streams;
     private final RefusedConnections refusals;
 
@@ -58,21 +58,21 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     /// @param port its name, for the log
     /// @param tls whether `inner` speaks TLS
-    /// @param arrivals bounds what comes in
+    /// @param limiter bounds what comes in
     /// @param streams what may come beside HTTP/2
     PortNegotiator(
             String port,
             boolean tls,
             InternalProtocolNegotiator.ProtocolNegotiator inner,
             Gate gate,
-            InboundRequestLimiter arrivals,
+            InboundRequestLimiter limiter,
             Optional<RawStreams> streams,
             RefusedConnections refusals) {
         this.port = port;
         this.tls = tls;
         this.inner = inner;
         this.gate = gate;
-        this.arrivals = arrivals;
+        this.limiter = limiter;
         this.streams = streams;
         this.refusals = refusals;
     }
@@ -84,8 +84,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-        arrivals.watch(handler, port);
-        return new Guard(inner.newHandler(handler), handler);
+        limiter.watch(handler, port);
+        return new FirstByteHandler(inner.newHandler(handler), handler);
     }
 
     @Override
@@ -101,14 +101,14 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     }
 
     /// Lets the connection in if there is room, looks at the first byte, then steps aside.
-    private final class Guard extends ChannelInboundHandlerAdapter {
+    private final class FirstByteHandler extends ChannelInboundHandlerAdapter {
         private final ChannelHandler next;
         private final GrpcHttp2ConnectionHandler connection;
         private final List<Object> missed = new ArrayList<>(1);
         private boolean speaksHttp;
         private boolean refused;
 
-        Guard(ChannelHandler next, GrpcHttp2ConnectionHandler connection) {
+        FirstByteHandler(ChannelHandler next, GrpcHttp2ConnectionHandler connection) {
             this.next = next;
             this.connection = connection;
         }
@@ -132,7 +132,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             var _ = context.channel().closeFuture().addListener(_ -> leave.run());
             if (streams.isEmpty()) {
                 if (!tls) {
-                    arrivals.offerLargeFrames(context.pipeline(), connection);
+                    limiter.offerLargeFrames(context.pipeline(), connection);
                 }
                 speakHttp(context);
             } else {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.controller.BootstrapDecision.Verdict;
+import io.weirlog.server.controller.BootstrapDecision.Result;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;
 import java.util.Map;
@@ -37,54 +37,54 @@ class BootstrapDecisionTest {
 
     @Test
     void allWithoutMetadataFormTheQuorum() {
-        assertInstanceOf(Verdict.Waits.class, start.judge(Map.of()));
-        assertInstanceOf(Verdict.Waits.class, start.judge(Map.of(ONE, empty(ONE))));
-        assertEquals(new Verdict.Forms(), start.judge(Map.of(TWO, empty(TWO))), "1 has answered before");
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of()));
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, empty(ONE))));
+        assertEquals(new Result.Forms(), start.judge(Map.of(TWO, empty(TWO))), "1 has answered before");
     }
 
     /// As where a disk was not mounted: the quorum that knows them would be forgotten.
     @Test
     void whoeverHasPartitionsBeginsNoQuorum() {
         var broker = new BootstrapDecision(THREE, Set.of(ONE, TWO, THREE), Optional.of("orders-0"));
-        var waits = assertInstanceOf(Verdict.Waits.class, broker.judge(Map.of(ONE, empty(ONE), TWO, empty(TWO))));
+        var waits = assertInstanceOf(Result.Waits.class, broker.judge(Map.of(ONE, empty(ONE), TWO, empty(TWO))));
         assertTrue(waits.why().contains("orders-0"), waits::why);
         var mounted = quorum(ONE, ONE, Map.of(ONE, true));
-        assertEquals(new Verdict.Joins(), broker.judge(Map.of(ONE, mounted, TWO, empty(TWO))));
+        assertEquals(new Result.Joins(), broker.judge(Map.of(ONE, mounted, TWO, empty(TWO))));
     }
 
     /// As where a cluster of one is given two more controllers.
     @Test
     void aQuorumWithoutThisNodeIsJoined() {
         var alone = quorum(ONE, ONE, Map.of(ONE, true));
-        assertEquals(new Verdict.Joins(), start.judge(Map.of(ONE, alone, TWO, empty(TWO))));
+        assertEquals(new Result.Joins(), start.judge(Map.of(ONE, alone, TWO, empty(TWO))));
     }
 
     @Test
     void aSilentFounderMayKnowOfAQuorum() {
-        var waits = assertInstanceOf(Verdict.Waits.class, start.judge(Map.of(TWO, empty(TWO))));
+        var waits = assertInstanceOf(Result.Waits.class, start.judge(Map.of(TWO, empty(TWO))));
         assertTrue(waits.why().contains("controllers 1"), waits::why);
     }
 
     @Test
     void whoeverComesLateTakesItsPlace() {
         var begun = Map.of(ONE, true, TWO, true, THREE, false);
-        assertEquals(new Verdict.Forms(), start.judge(Map.of(ONE, quorum(ONE, ONE, begun))));
+        assertEquals(new Result.Forms(), start.judge(Map.of(ONE, quorum(ONE, ONE, begun))));
     }
 
     @Test
     void whoeverHasLostItsLogDoesNotVoteAgain() {
         var before = Map.of(ONE, true, TWO, true, THREE, true);
-        var waits = assertInstanceOf(Verdict.Waits.class, start.judge(Map.of(ONE, quorum(ONE, ONE, before))));
+        var waits = assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, quorum(ONE, ONE, before))));
         assertTrue(waits.why().contains("weirlog controller remove 3"), waits::why);
         var removed = Map.of(ONE, true, TWO, true);
-        assertEquals(new Verdict.Joins(), start.judge(Map.of(ONE, quorum(ONE, ONE, removed))));
+        assertEquals(new Result.Joins(), start.judge(Map.of(ONE, quorum(ONE, ONE, removed))));
     }
 
     @Test
     void theActiveControllerIsBelievedBeforeTheOthers() {
         var lagging = quorum(ONE, TWO, Map.of(ONE, true, TWO, true, THREE, false));
         var newest = quorum(TWO, TWO, Map.of(ONE, true, TWO, true, THREE, true));
-        assertInstanceOf(Verdict.Waits.class, start.judge(Map.of(ONE, lagging, TWO, newest)));
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, lagging, TWO, newest)));
     }
 
     @Test
@@ -94,6 +94,6 @@ class BootstrapDecisionTest {
                 .setLogEnd(100)
                 .addControllers(Controller.newBuilder().setNodeId(3))
                 .build();
-        assertInstanceOf(Verdict.Waits.class, start.judge(Map.of(ONE, searching, TWO, empty(TWO))));
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, searching, TWO, empty(TWO))));
     }
 }

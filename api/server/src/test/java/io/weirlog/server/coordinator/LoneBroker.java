@@ -24,6 +24,7 @@ import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.partition.TopicSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +72,7 @@ public final class LoneBroker implements AutoCloseable {
                 ReplicaTransport.NONE,
                 IsrController.NONE);
         faults = new FaultyPartitions(CoordinatorPartitions.of(partitions));
-        broker = new BrokerMetadataPublisher(SELF, partitions, Duration.ofDays(1));
+        broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
         broker.onSnapshot(feed.image());
         apply(List.of(new MetadataEvent.BrokerRegistered(new BrokerImage(
                 SELF,
@@ -104,7 +105,7 @@ public final class LoneBroker implements AutoCloseable {
     /// Begins coordinators of that kind, which follow the metadata and end with this broker.
     public <Q, R> Coordinators<Q, R> coordinate(CoordinatorKind<Q, R> kind) {
         var all = new Coordinators<>(
-                SELF, kind, new Coordinators.Surroundings(faults, ReplicationClock.SYSTEM, executor, timers, 1 << 20));
+                SELF, kind, new Coordinators.Dependencies(faults, ReplicationClock.SYSTEM, executor, timers, 1 << 20));
         coordinators.add(all);
         all.onSnapshot(feed.image());
         return all;

@@ -120,15 +120,15 @@ class InboundRequestLimiterTest {
     }
 
     private Server serve(Duration requestTimeMax) throws IOException {
-        var arrivals = new InboundRequestLimiter(memory, requestTimeMax);
+        var limiter = new InboundRequestLimiter(memory, requestTimeMax);
         var limits = NodeConfig.embedded(Path.of("unused")).limits();
-        var watch = new RequestMonitor(new BrokerId(1), limits, registry);
-        open.add(watch);
+        var monitor = new RequestMonitor(new BrokerId(1), limits, registry);
+        open.add(monitor);
         var server = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        NodeTls.off(registry).clientPort(connections, arrivals))
-                .addStreamTracerFactory(arrivals)
-                .intercept(new MonitoringInterceptor(watch, limits))
+                        NodeTls.off(registry).clientPort(connections, limiter))
+                .addStreamTracerFactory(limiter)
+                .intercept(new MonitoringInterceptor(monitor, limits))
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .addService(new Answering())
                 .addService(new Silent())

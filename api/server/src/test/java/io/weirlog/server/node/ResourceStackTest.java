@@ -9,36 +9,36 @@ import org.junit.jupiter.api.Test;
 
 class ResourceStackTest {
     private final List<String> closed = new ArrayList<>();
-    private final ResourceStack parts = new ResourceStack();
+    private final ResourceStack resources = new ResourceStack();
 
     @Test
     void whatWasOpenedLastIsClosedFirst() {
         part("first");
         part("second");
-        parts.close();
-        parts.close();
+        resources.close();
+        resources.close();
         assertEquals(List.of("second", "first"), closed);
     }
 
     @Test
     void onePartThatCannotBeClosedDoesNotKeepTheOthersOpen() {
         part("first");
-        parts.opened(() -> {
+        resources.opened(() -> {
             throw new IOException("cannot be closed");
         });
         part("third");
-        parts.close();
+        resources.close();
         assertEquals(List.of("third", "first"), closed);
     }
 
     @Test
     void whatIsOpenedTooLateIsClosedAtOnce() {
-        parts.close();
+        resources.close();
         part("late");
         assertEquals(List.of("late"), closed);
     }
 
     private void part(String name) {
-        parts.opened(() -> closed.add(name));
+        resources.opened(() -> closed.add(name));
     }
 }

@@ -126,14 +126,14 @@ class BrokerSnapshotTest {
     @Test
     void aTopicThatWasDeletedWhileTheBrokerWasStoppedIsDeletedAlsoIfItsNameIsUsedAgain() throws Exception {
         try (var partitions = open()) {
-            new BrokerMetadataPublisher(SELF, partitions, Duration.ofDays(1))
+            new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)))
                     .onSnapshot(image(ledBy(SELF, MOVED, 0), ledBy(SELF, KEPT, 0)));
             assertTrue(partitions.awaitOpen(List.of(MOVED, KEPT), 20_000));
         }
         var successor = new TopicPartition(new TopicId(new UUID(1, 3)), 0);
         var topic = new TopicImage("orders", successor.topicId(), List.of(ledBy(SELF, successor, 0)), Map.of());
         try (var partitions = open()) {
-            new BrokerMetadataPublisher(SELF, partitions, Duration.ofDays(1))
+            new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)))
                     .onSnapshot(MetadataImage.of(afterDeletion().evolve(new MetadataEvent.TopicCreated(topic))));
             assertTrue(partitions.awaitOpen(List.of(successor), 20_000));
             assertTrue(partitions.view(successor).orElseThrow() instanceof PartitionView.Leading);

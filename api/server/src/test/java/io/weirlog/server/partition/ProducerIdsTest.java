@@ -26,12 +26,15 @@ class ProducerIdsTest {
     /// What was asked of the metadata and is not answered yet.
     private final List<CompletableFuture<MetadataReply>> asked = new ArrayList<>();
 
-    private final ProducerIds ids = new ProducerIds(new BrokerId(1), command -> {
-        assertInstanceOf(MetadataCommand.AllocateProducerIds.class, command);
-        var answer = new CompletableFuture<MetadataReply>();
-        asked.add(answer);
-        return answer;
-    });
+    private final ProducerIds ids = new ProducerIds(
+            new BrokerId(1),
+            command -> {
+                assertInstanceOf(MetadataCommand.AllocateProducerIds.class, command);
+                var answer = new CompletableFuture<MetadataReply>();
+                asked.add(answer);
+                return answer;
+            },
+            false);
 
     private void give(long first) {
         asked.removeFirst().complete(new MetadataReply.ProducerIdsAllocated(first, BLOCK, 1));

@@ -46,10 +46,10 @@ class BrokerFanOutTest {
         var disk = new CountDownLatch(1);
         try (var executor = Executors.newVirtualThreadPerTaskExecutor();
                 var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), executor)) {
-            var inquiry =
+            var fanOut =
                     new BrokerFanOut(new NodeIdentity("cluster", SELF), connections, executor, Duration.ofMillis(50));
             try {
-                var answers = inquiry.ask(alone(), _ -> true, () -> hang(disk), (_, _) -> "another's answer")
+                var answers = fanOut.ask(alone(), _ -> true, () -> hang(disk), (_, _) -> "another's answer")
                         .get(30, TimeUnit.SECONDS);
                 assertEquals(List.of(SELF), answers.silent());
             } finally {

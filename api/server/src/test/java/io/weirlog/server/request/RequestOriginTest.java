@@ -62,11 +62,11 @@ class RequestOriginTest {
             .withSubject("CN=mallory");
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final RequestMonitor watch = new RequestMonitor(
+    private final RequestMonitor monitor = new RequestMonitor(
             new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
     private final MonitoringInterceptor interceptor = new MonitoringInterceptor(
-            watch, NodeConfig.embedded(Path.of("unused")).limits());
-    private final List<AutoCloseable> open = new ArrayList<>(List.of(watch));
+            monitor, NodeConfig.embedded(Path.of("unused")).limits());
+    private final List<AutoCloseable> open = new ArrayList<>(List.of(monitor));
 
     /// For whom calls were served.
     private final BlockingQueue<ClientIdentity> served = new LinkedBlockingQueue<>();

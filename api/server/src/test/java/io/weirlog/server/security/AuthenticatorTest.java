@@ -47,9 +47,9 @@ class AuthenticatorTest {
 
     private AccessImage image = AccessImage.EMPTY;
     private Instant now = START;
-    private BrokerAuthenticator logins = logins("DEFAULT");
+    private BrokerAuthenticator authenticator = authenticator("DEFAULT");
 
-    private BrokerAuthenticator logins(String certificateRules) {
+    private BrokerAuthenticator authenticator(String certificateRules) {
         var config = new NodeConfig.Auth(
                 AuthMode.ON,
                 Set.of(),
@@ -100,7 +100,7 @@ class AuthenticatorTest {
     @EnumSource(ScramMechanism.class)
     void aPasswordIsProvedWithoutBeingTold(ScramMechanism mechanism) throws Exception {
         var client = new ScramClient(mechanism, ANN, "pencil", "abc");
-        var exchange = logins.scram(mechanism);
+        var exchange = authenticator.scram(mechanism);
         var challenge = exchange.answer(client.first());
         assertTrue(exchange.done().isEmpty());
         assertArrayEquals(client.expected(challenge), exchange.answer(client.last(challenge)));
@@ -110,7 +110,7 @@ class AuthenticatorTest {
 
     private String challenged(String user, String password) throws Exception {
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, user, password, "abc");
-        var exchange = logins.scram(ScramMechanism.SCRAM_SHA_256);
+        var exchange = authenticator.scram(ScramMechanism.SCRAM_SHA_256);
         var challenge = exchange.answer(client.first());
         return refused(() -> exchange.answer(client.last(challenge)));
     }
@@ -119,8 +119,8 @@ class AuthenticatorTest {
     void anUnknownUserLooksLikeAWrongPassword() throws Exception {
         assertEquals(challenged(ANN, "wrong"), challenged("nobody", "pencil"));
         assertEquals(
-                refused(() -> logins.password(ANN, "wrong".toCharArray())),
-                refused(() -> logins.password("nobody", "pencil".toCharArray())));
+                refused(() -> authenticator.password(ANN, "wrong".toCharArray())),
+                refused(() -> authenticator.password("nobody", "pencil".toCharArray())));
         var known = attributes(ANN);
         var unknown = attributes("nobody");
         assertEquals(known.get("i"), unknown.get("i"));
@@ -132,7 +132,8 @@ class AuthenticatorTest {
     }
 
     private Map<String, String> attributes(String user) throws LoginRefused {
-        return ScramClient.attributes(logins.scram(ScramMechanism.SCRAM_SHA_256)
+        return ScramClient.attributes(authenticator
+                .scram(ScramMechanism.SCRAM_SHA_256)
                 .answer(new ScramClient(ScramMechanism.SCRAM_SHA_256, user, "", "abc").first()));
     }
 
@@ -150,19 +151,19 @@ class AuthenticatorTest {
                 "n,,n=ann,r=a\u0000b"
             })
     void whatIsNoExchangeIsRefusedForGood(String message) throws Exception {
-        var exchange = logins.scram(ScramMechanism.SCRAM_SHA_256);
+        var exchange = authenticator.scram(ScramMechanism.SCRAM_SHA_256);
         refused(() -> exchange.answer(message.getBytes(StandardCharsets.UTF_8)));
         refused(() -> exchange.answer(ScramClient.bytes("n,,n=ann,r=abc")));
         var large = new byte[ScramServer.MESSAGE_BYTES_MAX + 1];
         Arrays.fill(large, (byte) 'a');
-        refused(() -> logins.scram(ScramMechanism.SCRAM_SHA_256).answer(large));
+        refused(() -> authenticator.scram(ScramMechanism.SCRAM_SHA_256).answer(large));
     }
 
     @Test
     void anotherNonceOrHeaderIsRefused() throws Exception {
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, ANN, "pencil", "abc");
         for (var change : List.of(Map.entry("c=biws", "c=eSws"), Map.entry("r=abc", "r=abd"))) {
-            var exchange = logins.scram(ScramMechanism.SCRAM_SHA_256);
+            var exchange = authenticator.scram(ScramMechanism.SCRAM_SHA_256);
             var last = new String(client.last(exchange.answer(client.first())), StandardCharsets.UTF_8);
             refused(() -> exchange.answer(ScramClient.bytes(last.replace(change.getKey(), change.getValue()))));
         }
@@ -171,31 +172,31 @@ class AuthenticatorTest {
     @Test
     void aPlainPasswordThatWasRightIsKnownUntilItChanges() throws Exception {
         var password = "pencil".toCharArray();
-        assertTrue(logins.knownPassword(ANN, password).isEmpty());
-        assertEquals(ANN, logins.password(ANN, password).user().name());
-        assertTrue(logins.knownPassword(ANN, password).isPresent());
-        assertTrue(logins.knownPassword(ANN, "pencils".toCharArray()).isEmpty());
+        assertTrue(authenticator.knownPassword(ANN, password).isEmpty());
+        assertEquals(ANN, authenticator.password(ANN, password).user().name());
+        assertTrue(authenticator.knownPassword(ANN, password).isPresent());
+        assertTrue(authenticator.knownPassword(ANN, "pencils".toCharArray()).isEmpty());
         password(ANN, "ink");
-        assertTrue(logins.knownPassword(ANN, password).isEmpty());
-        refused(() -> logins.password(ANN, password));
+        assertTrue(authenticator.knownPassword(ANN, password).isEmpty());
+        refused(() -> authenticator.password(ANN, password));
     }
 
     @Test
     void aSessionEndsWithItsTimeItsPasswordAndItsUser() throws Exception {
-        var session = logins.sessions().begin(ANN, image);
-        assertEquals(ANN, logins.token(session.token()).user().name());
-        refused(() -> logins.token(session.token().replace("wls_A", "wls_B")));
-        refused(() -> logins.token("wls_"));
-        refused(() -> logins.token("wls_!"));
-        refused(() -> logins("DEFAULT").token(session.token()));
+        var session = authenticator.sessions().begin(ANN, image);
+        assertEquals(ANN, authenticator.token(session.token()).user().name());
+        refused(() -> authenticator.token(session.token().replace("wls_A", "wls_B")));
+        refused(() -> authenticator.token("wls_"));
+        refused(() -> authenticator.token("wls_!"));
+        refused(() -> authenticator("DEFAULT").token(session.token()));
         now = START.plus(SessionTokens.LIFETIME);
-        refused(() -> logins.token(session.token()));
+        refused(() -> authenticator.token(session.token()));
         now = START;
         var before = image;
         password(ANN, "ink");
-        refused(() -> logins.token(session.token()));
+        refused(() -> authenticator.token(session.token()));
         image = before.evolve(new AccessEvent.UserDeleted(ANN));
-        refused(() -> logins.token(session.token()));
+        refused(() -> authenticator.token(session.token()));
     }
 
     /// The exchange is checked by what the broker knew when it began.
@@ -204,7 +205,7 @@ class AuthenticatorTest {
         var answers = new ArrayList<LoginResponse>();
         var refusals = new ArrayList<LoginRefused>();
         var login = new LoginCall(
-                logins,
+                authenticator,
                 new StreamObserver<>() {
                     @Override
                     public void onNext(LoginResponse answer) {
@@ -236,16 +237,16 @@ class AuthenticatorTest {
         image = image.evolve(new AccessEvent.TokenCreated(token));
         assertEquals(
                 new Authenticator.Login(new Principal.User("ci"), Optional.of(token.expiresAt())),
-                logins.token("secret"));
-        assertEquals("admin", logins.token("root").user().name());
-        refused(() -> logins.token("secrets"));
-        refused(() -> logins.token(""));
-        refused(() -> logins.token("a.b.c"));
+                authenticator.token("secret"));
+        assertEquals("admin", authenticator.token("root").user().name());
+        refused(() -> authenticator.token("secrets"));
+        refused(() -> authenticator.token(""));
+        refused(() -> authenticator.token("a.b.c"));
         now = token.expiresAt();
-        refused(() -> logins.token("secret"));
+        refused(() -> authenticator.token("secret"));
         now = START;
         image = image.evolve(new AccessEvent.TokenRevoked(token.id()));
-        refused(() -> logins.token("secret"));
+        refused(() -> authenticator.token("secret"));
     }
 
     @Test
@@ -266,6 +267,6 @@ class AuthenticatorTest {
 
     private String recognized(String rules, String subject) throws LoginRefused {
         var client = new ClientIdentity(new Principal.Certificate(subject), "", Optional.empty(), "client");
-        return logins(rules).recognize(client).principalName();
+        return authenticator(rules).recognize(client).principalName();
     }
 }

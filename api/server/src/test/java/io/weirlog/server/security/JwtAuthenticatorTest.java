@@ -47,7 +47,7 @@ class JwtAuthenticatorTest {
     private Path folder;
 
     private PublicJsonWebKey key = newKey("first");
-    private JwtAuthenticator logins = logins(NOW);
+    private JwtAuthenticator authenticator = authenticator(NOW);
 
     private static PublicJsonWebKey newKey(String id) {
         try {
@@ -63,7 +63,7 @@ class JwtAuthenticatorTest {
         return folder.resolve("keys.json");
     }
 
-    private JwtAuthenticator logins(Instant at) {
+    private JwtAuthenticator authenticator(Instant at) {
         var config = new NodeConfig.Oidc("https://issuer", "weirlog", "", "preferred_username", Duration.ofSeconds(30));
         return new JwtAuthenticator(
                 config, IssuerKeys.of(String.valueOf(folder == null ? "" : keys())), Clock.fixed(at, ZoneOffset.UTC));
@@ -72,7 +72,7 @@ class JwtAuthenticatorTest {
     @BeforeEach
     void publish() throws Exception {
         Files.writeString(keys(), new JsonWebKeySet(key).toJson());
-        logins = logins(NOW);
+        authenticator = authenticator(NOW);
     }
 
     private static JwtClaims claims() {
@@ -96,7 +96,7 @@ class JwtAuthenticatorTest {
     }
 
     private void refused(String why, String token) {
-        var message = String.valueOf(assertThrows(LoginRefused.class, () -> logins.check(token, token))
+        var message = String.valueOf(assertThrows(LoginRefused.class, () -> authenticator.check(token, token))
                 .getMessage());
         assertTrue(message.contains(why), message);
     }
@@ -104,11 +104,11 @@ class JwtAuthenticatorTest {
     @Test
     void aTokenOfTheIssuerNamesTheUser() throws Exception {
         var token = signed(_ -> {});
-        assertTrue(logins.remembered(token).isEmpty());
-        var login = logins.check(token, token);
+        assertTrue(authenticator.remembered(token).isEmpty());
+        var login = authenticator.check(token, token);
         assertEquals("ann", login.user().name());
         assertEquals(NOW.plusSeconds(90), login.expiresAt().orElseThrow());
-        assertTrue(logins.remembered(token).isPresent());
+        assertTrue(authenticator.remembered(token).isPresent());
     }
 
     @Test
@@ -143,24 +143,24 @@ class JwtAuthenticatorTest {
     @Test
     void newKeysAreRead() throws Exception {
         var old = signed(_ -> {});
-        logins.check(old, old);
+        authenticator.check(old, old);
         key = newKey("second");
         refused("nobody whom", signed(_ -> {}));
         Files.writeString(keys(), new JsonWebKeySet(key).toJson());
         Files.setLastModifiedTime(keys(), FileTime.from(NOW));
         var token = signed(_ -> {});
-        assertEquals("ann", logins.check(token, token).user().name());
+        assertEquals("ann", authenticator.check(token, token).user().name());
         refused("nobody whom", old + " ");
     }
 
     @Test
     void keysCountWhileTheirFileIsWritten() throws Exception {
         var first = signed(_ -> {});
-        logins.check(first, first);
+        authenticator.check(first, first);
         Files.writeString(keys(), "{\"keys\": [");
         Files.setLastModifiedTime(keys(), FileTime.from(NOW));
         var second = signed(claims -> claims.setJwtId("2"));
-        assertEquals("ann", logins.check(second, second).user().name());
+        assertEquals("ann", authenticator.check(second, second).user().name());
     }
 
     private Response published(PublicJsonWebKey published) {

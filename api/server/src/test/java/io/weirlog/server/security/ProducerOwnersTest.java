@@ -53,10 +53,10 @@ class ProducerOwnersTest {
     @Test
     void anEncodedBatchOfAnotherOwnerIsRefused(@TempDir Path folder) throws Exception {
         var refusals = new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()));
-        var guard = new AclAuthorizer(AuthMode.ON, new FixedRights(Set.of()), () -> AccessImage.EMPTY, refusals);
+        var authorizer = new AclAuthorizer(AuthMode.ON, new FixedRights(Set.of()), () -> AccessImage.EMPTY, refusals);
         var memory = new RequestMemory(10_000, 5_000);
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF))) {
-            var appends = led.appends(memory, 1L << 40, OpenTransactions.NONE, guard);
+            var appends = led.appends(memory, 1L << 40, OpenTransactions.NONE, authorizer);
             assertInstanceOf(BatchOutcome.Refused.class, appendAsAnnsProducer(appends, NOBODY.provedToBe("bob")));
             assertEquals(0, memory.bytesInUse());
             assertInstanceOf(BatchOutcome.Decided.class, appendAsAnnsProducer(appends, ANN));

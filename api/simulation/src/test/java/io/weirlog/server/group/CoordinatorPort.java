@@ -37,7 +37,7 @@ public final class CoordinatorPort {
         this.coordinators = new Coordinators<>(
                 self,
                 new GroupKind(GroupConfig.DEFAULT),
-                new Coordinators.Surroundings(CoordinatorPartitions.of(partitions), clock, executor, timers, 1 << 20));
+                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), clock, executor, timers, 1 << 20));
     }
 
     public MetadataListener listener() {

@@ -32,17 +32,17 @@ public final class TransactionPort {
                 BrokerId leader, TopicPartition partition, TransactionMarker marker, boolean epochRises);
     }
 
-    /// @param surroundings as every broker gives them to its coordinators
+    /// @param dependencies as every broker gives them to its coordinators
     /// @param producerIds gives one that nobody else has
     public TransactionPort(
             BrokerId self,
-            Coordinators.Surroundings surroundings,
+            Coordinators.Dependencies dependencies,
             MetadataFeed metadata,
             Supplier<CompletableFuture<Long>> producerIds,
             MarkerPath markers) {
         var writer = new MarkerWriter(
-                new SimulatedLeaders(metadata, markers), surroundings.executor(), surroundings.timers());
-        this.coordinators = new Coordinators<>(self, new TransactionKind(CONFIG, producerIds, writer), surroundings);
+                new SimulatedLeaders(metadata, markers), dependencies.executor(), dependencies.timers());
+        this.coordinators = new Coordinators<>(self, new TransactionKind(CONFIG, producerIds, writer), dependencies);
     }
 
     private record SimulatedLeaders(MetadataFeed metadata, MarkerPath path) implements MarkerLeaders {

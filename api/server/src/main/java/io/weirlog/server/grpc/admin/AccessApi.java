@@ -56,7 +56,7 @@ public final class AccessApi {
     private final TopicLookup metadata;
     private final MetadataClient client;
     private final MetadataRequests requests;
-    private final MetadataPropagation spread;
+    private final MetadataPropagation propagation;
     private final AccessLists lists;
     private final AccessControl access;
 
@@ -64,10 +64,10 @@ public final class AccessApi {
     public AccessApi(
             TopicLookup metadata,
             MetadataClient client,
-            MetadataPropagation spread,
+            MetadataPropagation propagation,
             AccessControl access,
             Executor executor) {
-        this.spread = spread;
+        this.propagation = propagation;
         this.access = access;
         this.metadata = metadata;
         this.client = client;
@@ -223,7 +223,7 @@ public final class AccessApi {
     private <R> CompletableFuture<R> propose(ByteString requestId, AccessRequest request, LongFunction<R> answer) {
         return requests.propose(
                         new MetadataCommand.AlterAccess(MetadataRequests.id(requestId), request), index -> index)
-                .thenCompose(index -> spread.reached(index).thenApply(_ -> answer.apply(index)));
+                .thenCompose(index -> propagation.reached(index).thenApply(_ -> answer.apply(index)));
     }
 
     /// Refuses a request that cannot be translated.

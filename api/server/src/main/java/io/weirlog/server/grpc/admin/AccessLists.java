@@ -153,7 +153,7 @@ final class AccessLists {
     }
 
     /// @param request one that can be explained
-    static FixedRights.Verdict verdict(FixedRights fixed, ExplainAccessRequest request) {
+    static FixedRights.Result verdict(FixedRights fixed, ExplainAccessRequest request) {
         return fixed.verdict(
                 request.getPrincipal(),
                 AccessTranslation.operation(request.getOperation()),
@@ -165,9 +165,9 @@ final class AccessLists {
     static ExplainAccessResponse explanation(MetadataImage image, FixedRights fixed, ExplainAccessRequest request) {
         var explained = explained(image, request);
         var verdict = verdict(fixed, request);
-        if (verdict != FixedRights.Verdict.OPEN) {
+        if (verdict != FixedRights.Result.OPEN) {
             return ExplainAccessResponse.newBuilder()
-                    .setAllowed(verdict == FixedRights.Verdict.ALLOWED)
+                    .setAllowed(verdict == FixedRights.Result.ALLOWED)
                     .setMetadataIndex(image.index())
                     .build();
         }

@@ -39,15 +39,15 @@ import java.util.stream.Collectors;
 public final class AccessControl implements AutoCloseable {
     private static final int ADMIN_TOKEN_CHARS_MIN = 32;
 
-    private final BrokerAuthenticator logins;
+    private final BrokerAuthenticator authenticator;
     private final FixedRights fixed;
     private final Optional<Enforced> enforced;
 
     /// What there is unless `auth.mode` is off.
-    private record Enforced(AclAuthorizer guard, AuthorizedStreams open, AuthInterceptor door) {}
+    private record Enforced(AclAuthorizer authorizer, AuthorizedStreams open, AuthInterceptor interceptor) {}
 
-    private AccessControl(BrokerAuthenticator logins, FixedRights fixed, Optional<Enforced> enforced) {
-        this.logins = logins;
+    private AccessControl(BrokerAuthenticator authenticator, FixedRights fixed, Optional<Enforced> enforced) {
+        this.authenticator = authenticator;
         this.fixed = fixed;
         this.enforced = enforced;
     }
@@ -61,17 +61,18 @@ public final class AccessControl implements AutoCloseable {
         var adminToken = config.adminTokenFile().isPresent()
                 ? Optional.of(adminToken(config.adminTokenFile().get()))
                 : Optional.<SecretBytes>empty();
-        var logins = new BrokerAuthenticator(config, () -> metadata.image().access(), clock, adminToken);
+        var authenticator =
+                new BrokerAuthenticator(config, () -> metadata.image().access(), clock, adminToken);
         var fixed = new FixedRights(superUsers(config));
         if (config.mode() == AuthMode.OFF) {
-            return new AccessControl(logins, fixed, Optional.empty());
+            return new AccessControl(authenticator, fixed, Optional.empty());
         }
-        var trail = new AuditLog(clock);
-        var guard = new AclAuthorizer(
-                config.mode(), fixed, () -> metadata.image().access(), new DenialRecorder(registry, trail));
-        var open = new AuthorizedStreams(logins, guard, clock);
-        var door = new AuthInterceptor(logins, guard, metadata::image, open, trail, executor);
-        return new AccessControl(logins, fixed, Optional.of(new Enforced(guard, open, door)));
+        var auditLog = new AuditLog(clock);
+        var authorizer = new AclAuthorizer(
+                config.mode(), fixed, () -> metadata.image().access(), new DenialRecorder(registry, auditLog));
+        var open = new AuthorizedStreams(authenticator, authorizer, clock);
+        var interceptor = new AuthInterceptor(authenticator, authorizer, metadata::image, open, auditLog, executor);
+        return new AccessControl(authenticator, fixed, Optional.of(new Enforced(authorizer, open, interceptor)));
     }
 
     private static Set<String> superUsers(NodeConfig.Auth config) {
@@ -109,8 +110,8 @@ public final class AccessControl implements AutoCloseable {
         }
     }
 
-    public Authenticator logins() {
-        return logins;
+    public Authenticator authenticator() {
+        return authenticator;
     }
 
     /// What the rules do not decide.
@@ -118,33 +119,33 @@ public final class AccessControl implements AutoCloseable {
         return fixed;
     }
 
-    public Authorizer guard() {
-        return enforced.<Authorizer>map(Enforced::guard).orElse(Authorizer.OPEN);
+    public Authorizer authorizer() {
+        return enforced.<Authorizer>map(Enforced::authorizer).orElse(Authorizer.OPEN);
     }
 
     /// What all calls of clients go through; nothing with `auth.mode=off`.
-    public List<ServerInterceptor> doors() {
-        return enforced.<ServerInterceptor>map(Enforced::door).stream().toList();
+    public List<ServerInterceptor> interceptors() {
+        return enforced.<ServerInterceptor>map(Enforced::interceptor).stream().toList();
     }
 
     /// Why a client may not see how the cluster is doing; empty if it may. May take as long as a login.
     ///
     /// @param authorization the header by which it proves who it is
     public Optional<Problem> observerRefusal(ClientIdentity client, Optional<String> authorization) {
-        return enforced.flatMap(
-                there -> there.door().refusal(client, authorization, RequiredPermission.cluster(Operation.DESCRIBE)));
+        return enforced.flatMap(there ->
+                there.interceptor().refusal(client, authorization, RequiredPermission.cluster(Operation.DESCRIBE)));
     }
 
     /// Why a client may not see what everybody may who has logged in.
     public Optional<Problem> strangerRefusal(ClientIdentity client, Optional<String> authorization) {
         return enforced.flatMap(
-                there -> there.door().refusal(client, authorization, new RequiredPermission.Identity()));
+                there -> there.interceptor().refusal(client, authorization, new RequiredPermission.Identity()));
     }
 
     /// `AccessService.Login`.
     public StreamObserver<LoginRequest> login(StreamObserver<LoginResponse> answers) {
         var client = RequestOrigin.current().client();
-        return new LoginCall(logins, answers, refused -> guard().refused(client, refused));
+        return new LoginCall(authenticator, answers, refused -> authorizer().refused(client, refused));
     }
 
     @Override

@@ -43,26 +43,26 @@ final class AuthInterceptor implements ServerInterceptor {
 
     private final Map<String, Rpc> table =
             RpcRights.table().stream().collect(Collectors.toUnmodifiableMap(Rpc::method, Function.identity()));
-    private final BrokerAuthenticator logins;
-    private final AclAuthorizer guard;
+    private final BrokerAuthenticator authenticator;
+    private final AclAuthorizer authorizer;
     private final Supplier<MetadataImage> metadata;
     private final AuthorizedStreams open;
-    private final AuditLog trail;
+    private final AuditLog auditLog;
     private final Executor executor;
 
     /// @param executor for logins that take some work
     AuthInterceptor(
-            BrokerAuthenticator logins,
-            AclAuthorizer guard,
+            BrokerAuthenticator authenticator,
+            AclAuthorizer authorizer,
             Supplier<MetadataImage> metadata,
             AuthorizedStreams open,
-            AuditLog trail,
+            AuditLog auditLog,
             Executor executor) {
-        this.logins = logins;
-        this.guard = guard;
+        this.authenticator = authenticator;
+        this.authorizer = authorizer;
         this.metadata = metadata;
         this.open = open;
-        this.trail = trail;
+        this.auditLog = auditLog;
         this.executor = executor;
     }
 
@@ -81,15 +81,15 @@ final class AuthInterceptor implements ServerInterceptor {
         try {
             var shown = Credentials.of(Optional.ofNullable(headers.get(Credentials.HEADER)));
             if (shown.isEmpty()) {
-                origin.proved(logins.recognize(origin.client()));
+                origin.proved(authenticator.recognize(origin.client()));
                 return admit(call, headers, next, rpc, new Authentication(origin, Optional.empty(), Optional.empty()));
             }
             checkPrivacy(
                     shown.get(),
                     call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null || isNear(origin.client()));
-            var login = Credentials.quickly(logins, shown.get());
+            var login = Credentials.quickly(authenticator, shown.get());
             if (login.isPresent()) {
-                return admit(call, headers, next, rpc, admission(origin, shown.get(), login.get()));
+                return admit(call, headers, next, rpc, authentication(origin, shown.get(), login.get()));
             }
             return later(call, headers, next, rpc, shown.get());
         } catch (LoginRefused refused) {
@@ -99,7 +99,7 @@ final class AuthInterceptor implements ServerInterceptor {
 
     /// For what is not a call: why the client may not have it.
     Optional<Problem> refusal(ClientIdentity client, Optional<String> authorization, RequiredPermission need) {
-        if (guard.enforces() && metadata.get().index() == 0) {
+        if (authorizer.enforces() && metadata.get().index() == 0) {
             // Nobody's login could be found, and it would be told to be wrong.
             return Optional.of(ServerProblems.starting());
         }
@@ -109,14 +109,14 @@ final class AuthInterceptor implements ServerInterceptor {
             if (shown.isPresent()) {
                 checkPrivacy(shown.get(), isNear(client));
                 proved = client.provedToBe(
-                        Credentials.login(logins, shown.get()).user().name());
+                        Credentials.login(authenticator, shown.get()).user().name());
             }
         } catch (LoginRefused refused) {
-            if (!guard.observes(client, refused)) {
+            if (!authorizer.observes(client, refused)) {
                 return Optional.of(AccessProblems.problem(refused));
             }
         }
-        return guard.allows(proved, need) ? Optional.empty() : Optional.of(AccessProblems.problem(proved, need));
+        return authorizer.allows(proved, need) ? Optional.empty() : Optional.of(AccessProblems.problem(proved, need));
     }
 
     private static void checkPrivacy(Credentials shown, boolean isPrivate) throws LoginRefused {
@@ -125,7 +125,7 @@ final class AuthInterceptor implements ServerInterceptor {
         }
     }
 
-    private static Authentication admission(RequestOrigin origin, Credentials shown, Login login) {
+    private static Authentication authentication(RequestOrigin origin, Credentials shown, Login login) {
         origin.proved(origin.client().provedToBe(login.user().name()));
         return new Authentication(origin, Optional.of(shown), login.expiresAt());
     }
@@ -145,7 +145,12 @@ final class AuthInterceptor implements ServerInterceptor {
         executor.execute(Context.current().wrap(() -> {
             ServerCall.Listener<Q> admitted;
             try {
-                admitted = admit(call, headers, next, rpc, admission(origin, shown, Credentials.login(logins, shown)));
+                admitted = admit(
+                        call,
+                        headers,
+                        next,
+                        rpc,
+                        authentication(origin, shown, Credentials.login(authenticator, shown)));
             } catch (LoginRefused refused) {
                 admitted = refused(call, headers, next, rpc, refused);
             } catch (RuntimeException e) {
@@ -163,7 +168,7 @@ final class AuthInterceptor implements ServerInterceptor {
         origin.proved(origin.client().unproved());
         // A login of this broker's former life would be nobody's for hours: its client gets another once it hears of
         // it.
-        return guard.observes(origin.client(), refused) && !refused.isExpired()
+        return authorizer.observes(origin.client(), refused) && !refused.isExpired()
                 ? admit(call, headers, next, rpc, new Authentication(origin, Optional.empty(), Optional.empty()))
                 : refuse(call, AccessProblems.problem(refused));
     }
@@ -174,17 +179,21 @@ final class AuthInterceptor implements ServerInterceptor {
     }
 
     private <Q, R> ServerCall.Listener<Q> admit(
-            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, Rpc rpc, Authentication admission) {
+            ServerCall<Q, R> call,
+            Metadata headers,
+            ServerCallHandler<Q, R> next,
+            Rpc rpc,
+            Authentication authentication) {
         // Before the service opens a stream, and before the first request is read: that may be large.
-        var client = admission.origin().client();
-        if (!guard.allows(client, SOMEBODY)) {
+        var client = authentication.origin().client();
+        if (!authorizer.allows(client, SOMEBODY)) {
             return refuse(call, AccessProblems.problem(client, SOMEBODY));
         }
-        var judge = new CallAuthorizer(rpc, admission, guard, metadata, trail);
+        var callAuthorizer = new CallAuthorizer(rpc, authentication, authorizer, metadata, auditLog);
         var watched = call.getMethodDescriptor().getType() != MethodType.UNARY;
-        var rights = new CallRights(guard, admission.origin(), judge::lastingRefusal);
+        var rights = new CallRights(authorizer, authentication.origin(), callAuthorizer::lastingRefusal);
         var context = Context.current().withValue(CallRights.KEY, rights);
         return AuthorizedCall.begin(
-                call, headers, next, judge, context, watched ? Optional.of(open) : Optional.empty());
+                call, headers, next, callAuthorizer, context, watched ? Optional.of(open) : Optional.empty());
     }
 }

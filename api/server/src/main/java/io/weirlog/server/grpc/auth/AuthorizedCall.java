@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 /// An authenticated call. Its service gets the permitted requests; the first forbidden one ends the call.
 final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
     private final AbortableCall<Q, R> call;
-    private final CallAuthorizer judge;
+    private final CallAuthorizer callAuthorizer;
     private final Optional<AuthorizedStreams> open;
     private boolean refused;
 
     private AuthorizedCall(
             ServerCall.Listener<Q> service,
             AbortableCall<Q, R> call,
-            CallAuthorizer judge,
+            CallAuthorizer callAuthorizer,
             Optional<AuthorizedStreams> open) {
         super(service);
         this.call = call;
-        this.judge = judge;
+        this.callAuthorizer = callAuthorizer;
         this.open = open;
     }
 
@@ -36,20 +36,21 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
             ServerCall<Q, R> call,
             Metadata headers,
             ServerCallHandler<Q, R> next,
-            CallAuthorizer judge,
+            CallAuthorizer callAuthorizer,
             Context context,
             Optional<AuthorizedStreams> open) {
-        var judged = new AbortableCall<>(tellingEnd(call, judge));
-        open.ifPresent(calls -> calls.opened(judged, judge));
-        return new AuthorizedCall<>(Contexts.interceptCall(context, judged, headers, next), judged, judge, open);
+        var judged = new AbortableCall<>(tellingEnd(call, callAuthorizer));
+        open.ifPresent(calls -> calls.opened(judged, callAuthorizer));
+        return new AuthorizedCall<>(
+                Contexts.interceptCall(context, judged, headers, next), judged, callAuthorizer, open);
     }
 
-    private static <Q, R> ServerCall<Q, R> tellingEnd(ServerCall<Q, R> call, CallAuthorizer judge) {
+    private static <Q, R> ServerCall<Q, R> tellingEnd(ServerCall<Q, R> call, CallAuthorizer callAuthorizer) {
         return new SimpleForwardingServerCall<>(call) {
             @Override
             public void close(Status status, Metadata trailers) {
                 super.close(status, trailers);
-                judge.ended(status);
+                callAuthorizer.ended(status);
             }
         };
     }
@@ -64,7 +65,7 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
             release(request);
             return;
         }
-        var refusal = judge.refusal(request, open.isPresent());
+        var refusal = callAuthorizer.refusal(request, open.isPresent());
         if (refusal.isEmpty()) {
             super.onMessage(request);
         } else {
@@ -101,7 +102,7 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
     @Override
     public void onCancel() {
         over();
-        judge.ended(Status.CANCELLED);
+        callAuthorizer.ended(Status.CANCELLED);
         super.onCancel();
     }
 

@@ -25,32 +25,32 @@ final class AuthorizedStreams implements AutoCloseable {
     private static final long LOOK_MILLIS = 1_000;
 
     private final Map<AbortableCall<?, ?>, Open> calls = new ConcurrentHashMap<>();
-    private final BrokerAuthenticator logins;
-    private final AclAuthorizer guard;
+    private final BrokerAuthenticator authenticator;
+    private final AclAuthorizer authorizer;
     private final Clock clock;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("weirlog-access").factory());
 
     private static final class Open {
-        private final CallAuthorizer judge;
+        private final CallAuthorizer callAuthorizer;
         /// By which it was looked at last. None at first: its login was checked by one that may have been replaced
         /// before the call came here.
         private Optional<AccessImage> seen = Optional.empty();
 
-        Open(CallAuthorizer judge) {
-            this.judge = judge;
+        Open(CallAuthorizer callAuthorizer) {
+            this.callAuthorizer = callAuthorizer;
         }
     }
 
-    AuthorizedStreams(BrokerAuthenticator logins, AclAuthorizer guard, Clock clock) {
-        this.logins = logins;
-        this.guard = guard;
+    AuthorizedStreams(BrokerAuthenticator authenticator, AclAuthorizer authorizer, Clock clock) {
+        this.authenticator = authenticator;
+        this.authorizer = authorizer;
         this.clock = clock;
         var _ = timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    void opened(AbortableCall<?, ?> call, CallAuthorizer judge) {
-        calls.put(call, new Open(judge));
+    void opened(AbortableCall<?, ?> call, CallAuthorizer callAuthorizer) {
+        calls.put(call, new Open(callAuthorizer));
     }
 
     void closed(AbortableCall<?, ?> call) {
@@ -59,11 +59,11 @@ final class AuthorizedStreams implements AutoCloseable {
 
     private void look() {
         try {
-            var image = guard.image();
+            var image = authorizer.image();
             var now = clock.instant();
             calls.forEach((call, open) -> {
                 boolean changed = open.seen.filter(seen -> seen == image).isEmpty();
-                reason(open.judge, changed, now).ifPresent(call::end);
+                reason(open.callAuthorizer, changed, now).ifPresent(call::end);
                 open.seen = Optional.of(image);
             });
         } catch (RuntimeException e) {
@@ -72,27 +72,27 @@ final class AuthorizedStreams implements AutoCloseable {
     }
 
     /// Why the call cannot go on.
-    private Optional<Problem> reason(CallAuthorizer judge, boolean changed, Instant now) {
-        if (!guard.enforces()) {
+    private Optional<Problem> reason(CallAuthorizer callAuthorizer, boolean changed, Instant now) {
+        if (!authorizer.enforces()) {
             return Optional.empty();
         }
-        var admission = judge.admission();
-        if (admission.expiresAt().filter(end -> !now.isBefore(end)).isPresent()) {
+        var authentication = callAuthorizer.authentication();
+        if (authentication.expiresAt().filter(end -> !now.isBefore(end)).isPresent()) {
             return Optional.of(AccessProblems.expired("the login has expired"));
         }
         if (!changed) {
             return Optional.empty();
         }
-        if (admission.shown().isPresent() && !isGood(admission.shown().get())) {
+        if (authentication.shown().isPresent() && !isGood(authentication.shown().get())) {
             return Optional.of(AccessProblems.expired("the login was withdrawn"));
         }
-        return judge.withdrawn();
+        return callAuthorizer.withdrawn();
     }
 
     /// A token may be revoked, a password changed. What an issuer has signed is good until it expires.
     private boolean isGood(Credentials shown) {
         try {
-            return Credentials.quickly(logins, shown).isPresent() || shown instanceof Credentials.Bearer;
+            return Credentials.quickly(authenticator, shown).isPresent() || shown instanceof Credentials.Bearer;
         } catch (LoginRefused e) {
             return e.why() != LoginRefused.Cause.CREDENTIALS;
         }

@@ -22,10 +22,10 @@ final class CallAuthorizer {
     private static final Object UNCHECKED = new Object();
 
     private final Rpc rpc;
-    private final Authentication admission;
-    private final AclAuthorizer guard;
+    private final Authentication authentication;
+    private final AclAuthorizer authorizer;
     private final Supplier<MetadataImage> metadata;
-    private final AuditLog trail;
+    private final AuditLog auditLog;
     /// What the requests so far needed, each with the rules by which the client had it: these are another object after
     /// any change.
     private final Map<RequiredPermission, Object> met = new ConcurrentHashMap<>();
@@ -33,23 +33,27 @@ final class CallAuthorizer {
     private final AtomicReference<Optional<Object>> change = new AtomicReference<>(Optional.empty());
 
     CallAuthorizer(
-            Rpc rpc, Authentication admission, AclAuthorizer guard, Supplier<MetadataImage> metadata, AuditLog trail) {
+            Rpc rpc,
+            Authentication authentication,
+            AclAuthorizer authorizer,
+            Supplier<MetadataImage> metadata,
+            AuditLog auditLog) {
         this.rpc = rpc;
-        this.admission = admission;
-        this.guard = guard;
+        this.authentication = authentication;
+        this.authorizer = authorizer;
         this.metadata = metadata;
-        this.trail = trail;
+        this.auditLog = auditLog;
     }
 
-    Authentication admission() {
-        return admission;
+    Authentication authentication() {
+        return authentication;
     }
 
     /// What is missing for the request; empty if nothing is.
     ///
     /// @param remembers whether [#withdrawn] is asked later
     Optional<Problem> refusal(Object request, boolean remembers) {
-        var refusal = judge(rpc.needs(request, metadata.get()), remembers);
+        var refusal = authorize(rpc.needs(request, metadata.get()), remembers);
         if (refusal.isEmpty() && rpc.kind() == Rpc.Kind.CHANGING) {
             change.set(Optional.of(request));
         }
@@ -58,11 +62,11 @@ final class CallAuthorizer {
 
     /// The same for a need that no request names. The stream has it from now on.
     Optional<Problem> lastingRefusal(RequiredPermission need) {
-        return judge(List.of(need), true);
+        return authorize(List.of(need), true);
     }
 
-    private Optional<Problem> judge(List<RequiredPermission> needs, boolean remembers) {
-        var rules = guard.rules();
+    private Optional<Problem> authorize(List<RequiredPermission> needs, boolean remembers) {
+        var rules = authorizer.rules();
         // Almost all requests of a stream need what one before them did, and some needs take a look at each rule.
         if (areMet(needs, rules)) {
             return Optional.empty();
@@ -95,15 +99,15 @@ final class CallAuthorizer {
     }
 
     private Optional<Problem> missing(Collection<RequiredPermission> needs) {
-        var client = admission.origin().client();
-        return guard.missing(client, needs).map(need -> AccessProblems.problem(client, need));
+        var client = authentication.origin().client();
+        return authorizer.missing(client, needs).map(need -> AccessProblems.problem(client, need));
     }
 
     /// The call is over. Refusals have lines of their own.
     void ended(Status outcome) {
         change.getAndSet(Optional.empty())
-                .ifPresent(request -> trail.change(
-                        admission.origin().client(),
+                .ifPresent(request -> auditLog.change(
+                        authentication.origin().client(),
                         rpc.shortName(),
                         RequestSummary.of(Rpc.message(request)),
                         outcome));

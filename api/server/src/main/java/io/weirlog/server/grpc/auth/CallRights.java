@@ -26,20 +26,21 @@ public final class CallRights {
     /// Longer than all names that there are.
     private static final int NAME_CHARS_MAX = 1_000;
 
-    private final Optional<Judge> judge;
+    private final Optional<Caller> caller;
     /// With the rules that allowed it: these are another object after any change.
     private final Map<RequiredPermission, Object> allowed = new ConcurrentHashMap<>();
 
-    private record Judge(
-            AclAuthorizer guard, RequestOrigin origin, Function<RequiredPermission, Optional<Problem>> lasting) {}
+    private record Caller(
+            AclAuthorizer authorizer, RequestOrigin origin, Function<RequiredPermission, Optional<Problem>> lasting) {}
 
     private CallRights() {
-        this.judge = Optional.empty();
+        this.caller = Optional.empty();
     }
 
     /// @param lasting judges a need that a stream keeps until it ends
-    CallRights(AclAuthorizer guard, RequestOrigin origin, Function<RequiredPermission, Optional<Problem>> lasting) {
-        this.judge = Optional.of(new Judge(guard, origin, lasting));
+    CallRights(
+            AclAuthorizer authorizer, RequestOrigin origin, Function<RequiredPermission, Optional<Problem>> lasting) {
+        this.caller = Optional.of(new Caller(authorizer, origin, lasting));
     }
 
     /// Of the call that this thread is serving.
@@ -50,13 +51,13 @@ public final class CallRights {
 
     /// Whether the client may know that there is such a thing.
     public boolean sees(ResourceType type, String name) {
-        return judge.map(by -> by.guard().sees(by.origin().client(), type, name))
+        return caller.map(by -> by.authorizer().sees(by.origin().client(), type, name))
                 .orElse(true);
     }
 
     /// Whether there is nothing to leave out, as with `auth.mode=off`.
     public boolean seeAll() {
-        return judge.isEmpty();
+        return caller.isEmpty();
     }
 
     public boolean seesTopic(String name) {
@@ -66,29 +67,29 @@ public final class CallRights {
     /// What to tell the client if its stream may not read a topic that a group assigns. If it may, the stream ends
     /// when that right is withdrawn.
     public Optional<Problem> readRefusal(String topic) {
-        return judge.flatMap(by -> by.lasting().apply(RequiredPermission.topic(Operation.READ, topic)));
+        return caller.flatMap(by -> by.lasting().apply(RequiredPermission.topic(Operation.READ, topic)));
     }
 
     /// What to tell the client if it may not write there. Costs some ten nanoseconds after the first time.
     ///
     /// @param transactionalId empty if the records are in no transaction
     public Optional<Problem> writeRefusal(String topic, String transactionalId) {
-        if (judge.isEmpty()) {
+        if (caller.isEmpty()) {
             return Optional.empty();
         }
-        var refusal = refusal(judge.get(), RequiredPermission.topic(Operation.WRITE, topic));
+        var refusal = refusal(caller.get(), RequiredPermission.topic(Operation.WRITE, topic));
         return refusal.isPresent() || transactionalId.isEmpty()
                 ? refusal
-                : refusal(judge.get(), RequiredPermission.transactionalId(Operation.WRITE, transactionalId));
+                : refusal(caller.get(), RequiredPermission.transactionalId(Operation.WRITE, transactionalId));
     }
 
-    private Optional<Problem> refusal(Judge by, RequiredPermission.Right need) {
-        var now = by.guard().rules();
+    private Optional<Problem> refusal(Caller by, RequiredPermission.Right need) {
+        var now = by.authorizer().rules();
         if (allowed.get(need) == now) {
             return Optional.empty();
         }
         var client = by.origin().client();
-        if (!by.guard().allows(client, need)) {
+        if (!by.authorizer().allows(client, need)) {
             allowed.remove(need);
             return Optional.of(AccessProblems.problem(client, need));
         }

@@ -57,17 +57,18 @@ sealed interface Credentials {
 
     /// The login if it takes hardly any work, such as a password that was right a moment ago; empty if it may take
     /// long.
-    static Optional<Login> quickly(BrokerAuthenticator logins, Credentials shown) throws LoginRefused {
+    static Optional<Login> quickly(BrokerAuthenticator authenticator, Credentials shown) throws LoginRefused {
         return switch (shown) {
-            case Bearer(var token) -> logins.isQuick(token) ? Optional.of(logins.token(token)) : Optional.empty();
-            case Basic(var user, var password) -> logins.knownPassword(user, password.toCharArray());
+            case Bearer(var token) ->
+                authenticator.isQuick(token) ? Optional.of(authenticator.token(token)) : Optional.empty();
+            case Basic(var user, var password) -> authenticator.knownPassword(user, password.toCharArray());
         };
     }
 
-    static Login login(BrokerAuthenticator logins, Credentials shown) throws LoginRefused {
+    static Login login(BrokerAuthenticator authenticator, Credentials shown) throws LoginRefused {
         return switch (shown) {
-            case Bearer(var token) -> logins.token(token);
-            case Basic(var user, var password) -> logins.password(user, password.toCharArray());
+            case Bearer(var token) -> authenticator.token(token);
+            case Basic(var user, var password) -> authenticator.password(user, password.toCharArray());
         };
     }
 }

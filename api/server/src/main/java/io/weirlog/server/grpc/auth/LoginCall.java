@@ -24,19 +24,20 @@ import java.util.function.Consumer;
 public final class LoginCall implements StreamObserver<LoginRequest> {
     private static final long SECONDS_MAX = 30;
 
-    private final BrokerAuthenticator logins;
+    private final BrokerAuthenticator authenticator;
     private final StreamObserver<LoginResponse> answers;
-    private final Consumer<LoginRefused> trail;
+    private final Consumer<LoginRefused> auditLog;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private Optional<Begun> begun = Optional.empty();
 
     /// @param users from before the exchange
     private record Begun(ScramExchange exchange, AccessImage users) {}
 
-    /// @param trail is told of logins that are refused
-    public LoginCall(BrokerAuthenticator logins, StreamObserver<LoginResponse> answers, Consumer<LoginRefused> trail) {
-        this.trail = trail;
-        this.logins = logins;
+    /// @param auditLog is told of logins that are refused
+    public LoginCall(
+            BrokerAuthenticator authenticator, StreamObserver<LoginResponse> answers, Consumer<LoginRefused> auditLog) {
+        this.auditLog = auditLog;
+        this.authenticator = authenticator;
         this.answers = answers;
         var _ = over.orTimeout(SECONDS_MAX, TimeUnit.SECONDS).whenComplete((_, late) -> {
             if (late != null) {
@@ -52,8 +53,8 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
         }
         try {
             if (begun.isEmpty()) {
-                var users = logins.users();
-                begun = Optional.of(new Begun(logins.scram(mechanism(request.getMechanism())), users));
+                var users = authenticator.users();
+                begun = Optional.of(new Begun(authenticator.scram(mechanism(request.getMechanism())), users));
             }
             var exchange = begun.get().exchange();
             var answer = LoginResponse.newBuilder()
@@ -64,7 +65,8 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
                 answers.onNext(answer.build());
                 return;
             }
-            var session = logins.sessions()
+            var session = authenticator
+                    .sessions()
                     .begin(done.get().user().name(), begun.get().users());
             var millis = session.expiresAt().toEpochMilli();
             if (over.complete(null)) {
@@ -76,7 +78,7 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
                 answers.onCompleted();
             }
         } catch (LoginRefused refused) {
-            trail.accept(refused);
+            auditLog.accept(refused);
             fail(AccessProblems.problem(refused));
         }
     }

@@ -51,7 +51,7 @@ final class ConsumeLink {
     /// A leader says something every few seconds.
     private static final long SILENCE_NANOS_MAX = 15_000_000_000L;
 
-    private final RemoteSources.Means means;
+    private final RemoteSources.Dependencies dependencies;
     private final RemoteSources sources;
     private final BrokerId leader;
     /// Not told to the leader yet.
@@ -72,8 +72,8 @@ final class ConsumeLink {
 
     private long heardNanos = System.nanoTime();
 
-    ConsumeLink(RemoteSources.Means means, RemoteSources sources, BrokerId leader) {
-        this.means = means;
+    ConsumeLink(RemoteSources.Dependencies dependencies, RemoteSources sources, BrokerId leader) {
+        this.dependencies = dependencies;
         this.sources = sources;
         this.leader = leader;
     }
@@ -164,13 +164,14 @@ final class ConsumeLink {
     }
 
     private void open(List<ExplicitPartition> partitions, long bytes) {
-        if (!means.relay().tryEnter(RelayedRpc.CONSUME)) {
+        if (!dependencies.relay().tryEnter(RelayedRpc.CONSUME)) {
             end(Relay.full());
             return;
         }
         entered = true;
-        var call =
-                means.relay().newCall(sources.context(), leader, means.methods().consume());
+        var call = dependencies
+                .relay()
+                .newCall(sources.context(), leader, dependencies.methods().consume());
         if (call.isEmpty()) {
             end(ServerProblems.leaderSilent(leader, "its address is not known"));
             return;
@@ -204,7 +205,7 @@ final class ConsumeLink {
 
         @Override
         public void onError(Throwable failure) {
-            means.relay().failed(leader);
+            dependencies.relay().failed(leader);
             var problem = Relay.problem(leader, failure);
             sources.execute(() -> end(problem));
         }
@@ -243,7 +244,7 @@ final class ConsumeLink {
             return;
         }
         heldBytes += batches.length();
-        means.relay().passedOn(RelayedRpc.CONSUME, batches.length());
+        dependencies.relay().passedOn(RelayedRpc.CONSUME, batches.length());
         reading.add(new RemoteReading.Arrival.Batches(
                 batches,
                 AbortedBatches.of(batch.getAbortedTransactionsList()),
@@ -285,7 +286,7 @@ final class ConsumeLink {
         }
         ended = true;
         if (entered) {
-            means.relay().leave(RelayedRpc.CONSUME);
+            dependencies.relay().leave(RelayedRpc.CONSUME);
         }
         var lost = readings();
         joining.clear();

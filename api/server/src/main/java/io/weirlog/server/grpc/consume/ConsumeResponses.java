@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 final class ConsumeResponses {
     private final ServerCallStreamObserver<Framed<ConsumeResponse>> observer;
     private final UnreadAnswers unread;
-    private final RequestFlowControl pace;
+    private final RequestFlowControl flowControl;
     private final StreamQuota quota;
     private boolean ended;
     private boolean sentSinceHeartbeat;
@@ -35,7 +35,7 @@ final class ConsumeResponses {
             Runnable goOn) {
         this.observer = observer;
         this.unread = unread;
-        this.pace = new RequestFlowControl(observer);
+        this.flowControl = new RequestFlowControl(observer);
         this.quota = new StreamQuota(
                 RequestOrigin.current(),
                 QuotaKey.BYTES_READ_PER_SECOND,
@@ -56,7 +56,7 @@ final class ConsumeResponses {
             return;
         }
         sentSinceHeartbeat = true;
-        pace.sending();
+        flowControl.sending();
         long bytes = response.payload().length() + (long) response.message().getSerializedSize();
         try {
             observer.onNext(response);
@@ -96,12 +96,12 @@ final class ConsumeResponses {
 
     /// The client may send its next request, once it has read enough.
     void requestNext() {
-        pace.next();
+        flowControl.next();
     }
 
     /// The client may have read something.
     void lookAgain() {
-        pace.lookAgain();
+        flowControl.lookAgain();
         if (observer.isReady()) {
             unread.clear();
         }

@@ -52,7 +52,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     private final Executor sequential;
     private final Context context = Context.current();
     private final CallRights rights = CallRights.current();
-    private final Optional<RemoteSources.Means> remote;
+    private final Optional<RemoteSources.Dependencies> remote;
     private final Optional<GroupPort> groups;
     private final AtomicBoolean pumpQueued = new AtomicBoolean();
     private @Nullable ConsumeInitial initial;
@@ -84,7 +84,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             ServerCallStreamObserver<Framed<ConsumeResponse>> observer,
             UnreadAnswers unread,
             Executor sequential,
-            Optional<RemoteSources.Means> remote,
+            Optional<RemoteSources.Dependencies> remote,
             Optional<GroupPort> groups) {
         this.facts = facts;
         this.openStreams = openStreams;
@@ -201,7 +201,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     }
 
     /// Partitions come when the group's coordinator gives it some.
-    private void join(ConsumeInitial request, Optional<RemoteSources.Means> asks, GroupPort port) {
+    private void join(ConsumeInitial request, Optional<RemoteSources.Dependencies> asks, GroupPort port) {
         var active = deliver(request, asks);
         active.grant(request.getCredit()).ifPresent(this::fail);
         if (!ended) {
@@ -210,7 +210,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    private Delivery deliver(ConsumeInitial request, Optional<RemoteSources.Means> asks) {
+    private Delivery deliver(ConsumeInitial request, Optional<RemoteSources.Dependencies> asks) {
         var encoded = request.getForm() == RecordForm.RECORD_FORM_BATCHES;
         var maxBytes = request.getMaxBatchBytes() <= 0
                 ? Subscriptions.DEFAULT_BATCH_BYTES

@@ -109,7 +109,7 @@ public final class ConsumerApi implements AutoCloseable {
                 (ServerCallStreamObserver<Framed<ConsumeResponse>>) responses,
                 unread(),
                 MoreExecutors.newSequentialExecutor(RequestOrigin.keptBy(executor)),
-                relay.map(way -> new RemoteSources.Means(way, topics, partitions, methods)),
+                relay.map(way -> new RemoteSources.Dependencies(way, topics, partitions, methods)),
                 groups);
     }
 

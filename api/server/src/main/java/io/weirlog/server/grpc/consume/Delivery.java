@@ -56,14 +56,14 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
             Subscriptions subscriptions,
             BatchSender.Form form,
             ConsumeStream stream,
-            Optional<RemoteSources.Means> remote,
+            Optional<RemoteSources.Dependencies> remote,
             RemoteSources.Reader remoteReader) {
         this.reader = reader;
         this.subscriptions = subscriptions;
         this.stream = stream;
         this.responses = stream.responses();
         this.sender = new BatchSender(reader, form, responses);
-        this.remote = remote.map(means -> new RemoteSources(means, remoteReader, this));
+        this.remote = remote.map(dependencies -> new RemoteSources(dependencies, remoteReader, this));
         this.turn = new CursorTurn(reader, subscriptions, sender, stream, this, this.remote);
     }
 

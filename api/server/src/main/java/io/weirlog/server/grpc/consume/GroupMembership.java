@@ -78,7 +78,7 @@ final class GroupMembership {
     private int lastAssignment;
     /// Of the newest heartbeat: answers of others are passed by.
     private long heartbeat;
-    private final PendingAssignments beginnings;
+    private final PendingAssignments pendingAssignments;
     private final GroupCommits commits;
     /// What becomes of the last wish to join.
     private CompletableFuture<HeartbeatResponse> joining = new CompletableFuture<>();
@@ -122,7 +122,7 @@ final class GroupMembership {
     GroupMembership(GroupPort port, Stream stream, ConsumeInitial initial) {
         this.port = port;
         this.stream = stream;
-        this.beginnings = new PendingAssignments(port, stream, CALL_MILLIS_MAX);
+        this.pendingAssignments = new PendingAssignments(port, stream, CALL_MILLIS_MAX);
         this.commits = new GroupCommits(port, stream, CALL_MILLIS_MAX);
         this.group = initial.getGroup();
         this.memberId = group.getMemberId().isEmpty() ? UUID.randomUUID().toString() : group.getMemberId();
@@ -210,9 +210,9 @@ final class GroupMembership {
         revoke(revoked, response.getRevokeWithin());
         revoke(lost, AT_ONCE);
         lost.forEach(this::forget);
-        beginnings.keep(assigned);
+        pendingAssignments.keep(assigned);
         assigned.removeAll(owned.values());
-        beginnings.begin(assigned, new PendingAssignments.Member(group.getGroupId(), memberId, memberEpoch));
+        pendingAssignments.begin(assigned, new PendingAssignments.Member(group.getGroupId(), memberId, memberEpoch));
         sendHeartbeat();
     }
 
@@ -289,7 +289,7 @@ final class GroupMembership {
         var all = List.copyOf(owned.keySet());
         revoke(all.stream().filter(assignment -> !revoking.contains(assignment)).toList(), AT_ONCE);
         all.forEach(this::forget);
-        beginnings.keep(Set.of());
+        pendingAssignments.keep(Set.of());
         memberId = UUID.randomUUID().toString();
         memberEpoch = 0;
         answerMillis = CALL_MILLIS_MAX;
@@ -377,7 +377,7 @@ final class GroupMembership {
     ///
     /// @return completes when the coordinator knows, or will not
     CompletableFuture<?> leave() {
-        beginnings.keep(Set.of());
+        pendingAssignments.keep(Set.of());
         if (left || !group.getInstanceId().isEmpty()) {
             left = true;
             return CompletableFuture.completedFuture(null);

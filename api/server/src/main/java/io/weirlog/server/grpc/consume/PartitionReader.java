@@ -41,16 +41,16 @@ public final class PartitionReader {
     private final TopicLookup topics;
     private final PartitionReads reads;
     private final ReadProblems problems;
-    private final BatchUnpacker unpacking;
+    private final BatchUnpacker unpacker;
     /// Clients repeat the read of a damaged batch without end.
-    private final LogRateLimiter budget =
+    private final LogRateLimiter logLimiter =
             new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
 
     PartitionReader(TopicLookup topics, PartitionReads reads, int decompressedBytesMax) {
         this.topics = topics;
         this.reads = reads;
         this.problems = new ReadProblems(topics);
-        this.unpacking = new BatchUnpacker(decompressedBytesMax);
+        this.unpacker = new BatchUnpacker(decompressedBytesMax);
     }
 
     /// What is wanted of a partition.
@@ -178,14 +178,14 @@ public final class PartitionReader {
         // compression: few clients take a message of any size.
         var most = new RecordCodec.Room(room.records(), Math.max(room.bytes(), bytes.remaining()));
         try {
-            return unpacking
-                    .decode(bytes, aborted, firstOffset, endOffset, most)
+            return unpacker.decode(bytes, aborted, firstOffset, endOffset, most)
                     .<Decoded>map(decoded -> new Decoded.Records(decoded.records(), decoded.whole()))
                     .orElseGet(
                             () -> new Decoded.Failed(ServerProblems.overloaded("memory for records to be unpacked")));
         } catch (MalformedBatchException e) {
             reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), topics.leader(id));
-            budget.take(System.nanoTime())
+            logLimiter
+                    .take(System.nanoTime())
                     .ifPresent(leftOut -> LOG.error(
                             "a batch of {} at or after offset {} cannot be decoded; {} more such reads were not logged",
                             id,

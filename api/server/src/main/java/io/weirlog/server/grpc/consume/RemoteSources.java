@@ -28,7 +28,7 @@ final class RemoteSources implements AutoCloseable {
     private static final long LOOK_MILLIS = 500;
     private static final long NOTHING_YET = -1;
 
-    private final Means means;
+    private final Dependencies dependencies;
     private final Reader reader;
     private final Listener listener;
     private final List<ConsumeLink> links = new ArrayList<>();
@@ -38,7 +38,7 @@ final class RemoteSources implements AutoCloseable {
     private boolean closed;
 
     /// What all streams have in common.
-    record Means(Relay relay, TopicLookup topics, ReplicaManager partitions, DataPlane methods) {}
+    record Dependencies(Relay relay, TopicLookup topics, ReplicaManager partitions, DataPlane methods) {}
 
     /// The client's stream.
     ///
@@ -57,8 +57,8 @@ final class RemoteSources implements AutoCloseable {
         void pump();
     }
 
-    RemoteSources(Means means, Reader reader, Listener listener) {
-        this.means = means;
+    RemoteSources(Dependencies dependencies, Reader reader, Listener listener) {
+        this.dependencies = dependencies;
         this.reader = reader;
         this.listener = listener;
     }
@@ -77,8 +77,10 @@ final class RemoteSources implements AutoCloseable {
 
     /// The other broker from which the cursor is to be read; empty if this one is to try.
     Optional<BrokerId> elsewhere(Cursor cursor) {
-        var leader = means.topics().ledElsewhere(cursor.id);
-        return cursor.fromFollower && !cursor.notFromHere && means.partitions().isInSync(cursor.id)
+        var leader = dependencies.topics().ledElsewhere(cursor.id);
+        return cursor.fromFollower
+                        && !cursor.notFromHere
+                        && dependencies.partitions().isInSync(cursor.id)
                 ? Optional.empty()
                 : leader;
     }
@@ -95,7 +97,7 @@ final class RemoteSources implements AutoCloseable {
                 return link;
             }
         }
-        var link = new ConsumeLink(means, this, leader);
+        var link = new ConsumeLink(dependencies, this, leader);
         links.add(link);
         return link;
     }
@@ -126,7 +128,8 @@ final class RemoteSources implements AutoCloseable {
     private boolean hasNoLeader(Cursor cursor) {
         return !cursor.removed
                 && !cursor.fromFollower
-                && means.topics()
+                && dependencies
+                        .topics()
                         .image()
                         .partition(cursor.id)
                         .filter(partition -> partition.leader().isEmpty())
@@ -172,7 +175,7 @@ final class RemoteSources implements AutoCloseable {
     private void look() {
         looking = false;
         List.copyOf(links).stream().filter(ConsumeLink::isSilent).forEach(link -> link.stop("it says nothing"));
-        var index = means.topics().image().index();
+        var index = dependencies.topics().image().index();
         if (index != lookedAtIndex) {
             lookedAtIndex = index;
             List.copyOf(links).forEach(link -> link.readings().forEach(this::follow));
@@ -184,7 +187,7 @@ final class RemoteSources implements AutoCloseable {
 
     private void follow(RemoteReading reading) {
         var cursor = reading.cursor;
-        if (means.topics().ledElsewhere(cursor.id).equals(Optional.of(reading.leader()))) {
+        if (dependencies.topics().ledElsewhere(cursor.id).equals(Optional.of(reading.leader()))) {
             return;
         }
         if (reading.hasArrived()) {
@@ -201,7 +204,8 @@ final class RemoteSources implements AutoCloseable {
             return;
         }
         try {
-            var _ = means.relay()
+            var _ = dependencies
+                    .relay()
                     .timers()
                     .schedule(
                             () -> execute(() -> {

@@ -69,14 +69,14 @@ public final class GroupServices implements AutoCloseable {
             ReplicaManager partitions,
             MetadataClient metadata,
             TopicOpenings openings,
-            Ways ways,
+            Remote remote,
             Executor executor,
             OpenTransactions transactions) {
         this.executor = executor;
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 new GroupKind(config),
-                new Coordinators.Surroundings(
+                new Coordinators.Dependencies(
                         CoordinatorPartitions.of(partitions),
                         ReplicationClock.SYSTEM,
                         executor,
@@ -86,22 +86,23 @@ public final class GroupServices implements AutoCloseable {
         this.confirmations = new TransactionConfirmations(transactions, topics, creation::attempt);
         this.local = new LocalGroups(coordinators, creation::attempt, confirmations);
         this.ends = new TransactionEnds(coordinators, topics);
-        this.calls = new CoordinatorCalls<>(topics, coordinators, creation, ways.relay(), RelayedRpc.GROUPS, executor);
-        this.listing = new GroupListing(topics, coordinators, ways.relay());
-        this.lags = new GroupLags(ways.ends(), InstantSource.system());
+        this.calls =
+                new CoordinatorCalls<>(topics, coordinators, creation, remote.relay(), RelayedRpc.GROUPS, executor);
+        this.listing = new GroupListing(topics, coordinators, remote.relay());
+        this.lags = new GroupLags(remote.ends(), InstantSource.system());
         this.commits = new OffsetCommits(
                 commit -> OffsetCommits.place(commit, topics.image()),
                 KnownEnds.of(partitions),
-                ways.ends(),
+                remote.ends(),
                 coordinator(),
                 OffsetCommits.ASK_MILLIS_MAX);
         this.api = new GroupsApi(
                 calls,
                 listing,
                 lags,
-                new NegativeOffsets(ways.ends()),
+                new NegativeOffsets(remote.ends()),
                 commits,
-                new OffsetResets(topics, calls, ways.ends(), InstantSource.system()));
+                new OffsetResets(topics, calls, remote.ends(), InstantSource.system()));
     }
 
     private OffsetCommits.Coordinator coordinator() {
@@ -136,7 +137,7 @@ public final class GroupServices implements AutoCloseable {
     }
 
     /// To other brokers.
-    public record Ways(Relay relay, LogEnds ends) {}
+    public record Remote(Relay relay, LogEnds ends) {}
 
     /// Ends a producer's transaction for the groups in a partition of `__offsets` that this broker coordinates:
     /// their offsets are committed with it, or dropped. As [ReplicaManager#appendMarker], but what is done is

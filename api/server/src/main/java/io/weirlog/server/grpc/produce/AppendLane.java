@@ -35,8 +35,8 @@ final class AppendLane {
             new LeaderAnswer.Own(new BatchOutcome.Decided(new AppendResult.NotAppended(new AppendRefusal.TimedOut())));
 
     private final Ways ways;
-    private final ArrayDeque<Traveller> held = new ArrayDeque<>();
-    private final List<Traveller> refused = new ArrayList<>();
+    private final ArrayDeque<PendingAppend> held = new ArrayDeque<>();
+    private final List<PendingAppend> refused = new ArrayList<>();
     /// Where those sent are; empty: this broker.
     private Optional<BrokerId> at = Optional.empty();
     private int sent;
@@ -66,7 +66,7 @@ final class AppendLane {
     }
 
     /// An append, and the last answer to it.
-    private static final class Traveller {
+    private static final class PendingAppend {
         final CheckedBatch batch;
         final boolean leaderOnly;
         final Consumer<LeaderAnswer> answers;
@@ -77,7 +77,7 @@ final class AppendLane {
 
         LeaderAnswer refusal = TOO_LATE;
 
-        Traveller(
+        PendingAppend(
                 CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers, long number, long giveUpNanos) {
             this.batch = batch;
             this.leaderOnly = leaderOnly;
@@ -109,7 +109,7 @@ final class AppendLane {
     synchronized void append(CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers) {
         var deadlineNanos = batch.append().deadlineNanos();
         var patienceEnd = ways.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Routes.PATIENCE_MILLIS);
-        held.add(new Traveller(batch, leaderOnly, answers, ++lastNumber, earlier(patienceEnd, deadlineNanos)));
+        held.add(new PendingAppend(batch, leaderOnly, answers, ++lastNumber, earlier(patienceEnd, deadlineNanos)));
         pump();
         if (!held.isEmpty()) {
             later(deadlineNanos - ways.nanoTime(), this::expire);
@@ -142,17 +142,17 @@ final class AppendLane {
         pumping = false;
     }
 
-    private synchronized void onAnswer(Traveller traveller, LeaderAnswer answer) {
+    private synchronized void onAnswer(PendingAppend pending, LeaderAnswer answer) {
         sent--;
-        if (answer.fate() == LeaderAnswer.Fate.NOT_HERE && mayTryAgain(traveller)) {
-            traveller.refusal = answer;
-            refused.add(traveller);
+        if (answer.fate() == LeaderAnswer.Fate.NOT_HERE && mayTryAgain(pending)) {
+            pending.refusal = answer;
+            refused.add(pending);
         } else {
             if (answer.fate() == LeaderAnswer.Fate.PERHAPS_IN_LOG) {
-                lastTaken = Math.max(lastTaken, traveller.number);
+                lastTaken = Math.max(lastTaken, pending.number);
                 giveUpThoseBeforeLastTaken();
             }
-            traveller.finish(answer);
+            pending.finish(answer);
         }
         if (sent == 0 && !refused.isEmpty()) {
             refused.sort(Comparator.comparingLong(each -> each.number));
@@ -174,11 +174,11 @@ final class AppendLane {
         });
     }
 
-    private boolean mayTryAgain(Traveller traveller) {
-        return !traveller.leaderOnly
+    private boolean mayTryAgain(PendingAppend pending) {
+        return !pending.leaderOnly
                 && !closed
-                && traveller.number > lastTaken
-                && ways.nanoTime() - traveller.giveUpNanos < 0;
+                && pending.number > lastTaken
+                && ways.nanoTime() - pending.giveUpNanos < 0;
     }
 
     private synchronized void tryAgain() {
@@ -190,17 +190,17 @@ final class AppendLane {
     /// Answers what was held for too long. What was sent is answered in time by whom it was sent to.
     private synchronized void expire() {
         var now = ways.nanoTime();
-        held.removeIf(traveller -> {
-            var over = now - traveller.deadlineNanos() >= 0;
+        held.removeIf(pending -> {
+            var over = now - pending.deadlineNanos() >= 0;
             if (over) {
-                giveUp(traveller);
+                giveUp(pending);
             }
             return over;
         });
     }
 
-    private static void giveUp(Traveller traveller) {
-        traveller.finish(traveller.refusal);
+    private static void giveUp(PendingAppend pending) {
+        pending.finish(pending.refusal);
     }
 
     private void later(long delayNanos, Runnable task) {

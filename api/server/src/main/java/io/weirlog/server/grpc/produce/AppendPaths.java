@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /// leader. Thread-safe.
 final class AppendPaths implements AppendLane.Ways, AutoCloseable {
     private final LocalAppends local;
-    private final Means means;
+    private final Dependencies dependencies;
     private final RelayedRpc rpc;
     private final String clientId;
     /// In which streams are opened: they end with it.
@@ -33,7 +33,7 @@ final class AppendPaths implements AppendLane.Ways, AutoCloseable {
     private volatile boolean closed;
 
     /// What all writers' ways have in common.
-    record Means(
+    record Dependencies(
             Relay relay,
             TopicLookup topics,
             ReplicationClock clock,
@@ -41,9 +41,9 @@ final class AppendPaths implements AppendLane.Ways, AutoCloseable {
 
     /// @param rpc what the appends count as
     /// @param clientId what the writer calls itself
-    AppendPaths(LocalAppends local, Means means, RelayedRpc rpc, String clientId, Context context) {
+    AppendPaths(LocalAppends local, Dependencies dependencies, RelayedRpc rpc, String clientId, Context context) {
         this.local = local;
-        this.means = means;
+        this.dependencies = dependencies;
         this.rpc = rpc;
         this.clientId = clientId;
         this.context = context;
@@ -51,17 +51,17 @@ final class AppendPaths implements AppendLane.Ways, AutoCloseable {
 
     @Override
     public long nanoTime() {
-        return means.clock().nanoTime();
+        return dependencies.clock().nanoTime();
     }
 
     @Override
     public void schedule(Runnable task, long delayNanos) {
-        var _ = means.relay().timers().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        var _ = dependencies.relay().timers().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public Optional<BrokerId> leaderElsewhere(TopicPartition id) {
-        return means.topics().ledElsewhere(id);
+        return dependencies.topics().ledElsewhere(id);
     }
 
     @Override
@@ -76,7 +76,7 @@ final class AppendPaths implements AppendLane.Ways, AutoCloseable {
 
     private ProduceLink link(BrokerId leader) {
         while (true) {
-            var link = links.computeIfAbsent(leader, _ -> new ProduceLink(means, leader, rpc, clientId));
+            var link = links.computeIfAbsent(leader, _ -> new ProduceLink(dependencies, leader, rpc, clientId));
             if (link.open(context) || closed) {
                 return link;
             }

@@ -10,16 +10,17 @@ import java.util.concurrent.TimeUnit;
 final class AppendRoutes implements AutoCloseable {
     private final LocalAppends local;
     private final AppendRoute direct;
-    private final Optional<AppendPaths.Means> means;
+    private final Optional<AppendPaths.Dependencies> dependencies;
     /// What all single appends share: they have no order among themselves.
     private final Optional<AppendPaths> ofSingles;
 
-    /// @param means of passing on; empty: nothing is passed on
-    AppendRoutes(LocalAppends local, Optional<AppendPaths.Means> means) {
+    /// @param dependencies of passing on; empty: nothing is passed on
+    AppendRoutes(LocalAppends local, Optional<AppendPaths.Dependencies> dependencies) {
         this.local = local;
         this.direct = AppendRoute.of(local);
-        this.means = means;
-        this.ofSingles = means.map(given -> new AppendPaths(local, given, RelayedRpc.APPEND, "relay", Context.ROOT));
+        this.dependencies = dependencies;
+        this.ofSingles =
+                dependencies.map(given -> new AppendPaths(local, given, RelayedRpc.APPEND, "relay", Context.ROOT));
     }
 
     /// For the appends of one Append call, made in that call: its deadline is theirs.
@@ -44,7 +45,8 @@ final class AppendRoutes implements AutoCloseable {
 
     /// For a Produce stream, made in its call: what it opens ends with that.
     AppendRoute ofStream(String clientId) {
-        return means.<AppendRoute>map(given -> {
+        return dependencies
+                .<AppendRoute>map(given -> {
                     var paths = new AppendPaths(local, given, RelayedRpc.PRODUCE, clientId, Context.current());
                     return new AppendLanes(direct, paths, given.relay());
                 })

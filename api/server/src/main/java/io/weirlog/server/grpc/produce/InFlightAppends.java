@@ -21,16 +21,16 @@ final class InFlightAppends {
 
     private final TopicLookup topics;
     private final BrokerId leader;
-    private final Map<Long, Passenger> byCorrelationId = new LinkedHashMap<>();
+    private final Map<Long, Entry> byCorrelationId = new LinkedHashMap<>();
     private long lastCorrelationId;
 
-    static final class Passenger {
+    static final class Entry {
         final CheckedBatch batch;
         final Consumer<LeaderAnswer> answers;
         private boolean replaced;
         private long replacedNanos;
 
-        Passenger(CheckedBatch batch, Consumer<LeaderAnswer> answers) {
+        Entry(CheckedBatch batch, Consumer<LeaderAnswer> answers) {
             this.batch = batch;
             this.answers = answers;
         }
@@ -46,21 +46,21 @@ final class InFlightAppends {
     }
 
     /// @return its correlation id
-    long add(Passenger passenger) {
-        byCorrelationId.put(++lastCorrelationId, passenger);
+    long add(Entry entry) {
+        byCorrelationId.put(++lastCorrelationId, entry);
         return lastCorrelationId;
     }
 
-    void forEach(ObjLongConsumer<Passenger> action) {
-        byCorrelationId.forEach((correlationId, passenger) -> action.accept(passenger, correlationId));
+    void forEach(ObjLongConsumer<Entry> action) {
+        byCorrelationId.forEach((correlationId, entry) -> action.accept(entry, correlationId));
     }
 
     /// The one that was answered; empty if it was given up before.
-    Optional<Passenger> take(long correlationId) {
+    Optional<Entry> take(long correlationId) {
         return Optional.ofNullable(byCorrelationId.remove(correlationId));
     }
 
-    List<Passenger> takeAll() {
+    List<Entry> takeAll() {
         var all = List.copyOf(byCorrelationId.values());
         byCorrelationId.clear();
         return all;
@@ -69,32 +69,32 @@ final class InFlightAppends {
     /// Those about which the leader has been silent for too long.
     ///
     /// @param heardNanos when it last said anything
-    List<Passenger> takeOverdue(long nowNanos, long heardNanos) {
-        List<Passenger> overdue = new ArrayList<>();
-        byCorrelationId.values().removeIf(passenger -> {
-            var over = isOverdue(passenger, nowNanos, heardNanos);
+    List<Entry> takeOverdue(long nowNanos, long heardNanos) {
+        List<Entry> overdue = new ArrayList<>();
+        byCorrelationId.values().removeIf(entry -> {
+            var over = isOverdue(entry, nowNanos, heardNanos);
             if (over) {
-                overdue.add(passenger);
+                overdue.add(entry);
             }
             return over;
         });
         return overdue;
     }
 
-    private boolean isOverdue(Passenger passenger, long nowNanos, long heardNanos) {
-        var append = passenger.batch.append();
+    private boolean isOverdue(Entry entry, long nowNanos, long heardNanos) {
+        var append = entry.batch.append();
         if (nowNanos - append.deadlineNanos() > DEADLINE_GRACE_NANOS) {
             return true;
         }
         var replaced = topics.leader(append.id())
                 .filter(current -> current.getBrokerId() != leader.value())
                 .isPresent();
-        if (replaced && !passenger.replaced) {
-            passenger.replacedNanos = nowNanos;
+        if (replaced && !entry.replaced) {
+            entry.replacedNanos = nowNanos;
         }
-        passenger.replaced = replaced;
+        entry.replaced = replaced;
         return replaced
-                && nowNanos - passenger.replacedNanos > REPLACED_NANOS_MAX
+                && nowNanos - entry.replacedNanos > REPLACED_NANOS_MAX
                 && nowNanos - heardNanos > REPLACED_NANOS_MAX;
     }
 }

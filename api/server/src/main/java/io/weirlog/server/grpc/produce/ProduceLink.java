@@ -9,7 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.append.Acks;
-import io.weirlog.server.grpc.produce.InFlightAppends.Passenger;
+import io.weirlog.server.grpc.produce.InFlightAppends.Entry;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -44,12 +44,12 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
     private static final long OPEN_MILLIS_MAX = 2_000;
     private static final long LOOK_MILLIS = 100;
 
-    private final AppendPaths.Means means;
+    private final AppendPaths.Dependencies dependencies;
     private final BrokerId leader;
     private final RelayedRpc rpc;
     private final String clientId;
     private final RelayedAnswers answers;
-    private final InFlightAppends passengers;
+    private final InFlightAppends inFlight;
     private State state = State.UNUSED;
     private @Nullable ClientCallStreamObserver<Framed<ProduceRequest>> requests;
     private boolean everOpen;
@@ -66,15 +66,15 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         ENDED
     }
 
-    private record Told(Passenger passenger, LeaderAnswer answer) {}
+    private record Told(Entry entry, LeaderAnswer answer) {}
 
-    ProduceLink(AppendPaths.Means means, BrokerId leader, RelayedRpc rpc, String clientId) {
-        this.means = means;
+    ProduceLink(AppendPaths.Dependencies dependencies, BrokerId leader, RelayedRpc rpc, String clientId) {
+        this.dependencies = dependencies;
         this.leader = leader;
         this.rpc = rpc;
         this.clientId = clientId;
-        this.answers = new RelayedAnswers(means.topics(), leader);
-        this.passengers = new InFlightAppends(means.topics(), leader);
+        this.answers = new RelayedAnswers(dependencies.topics(), leader);
+        this.inFlight = new InFlightAppends(dependencies.topics(), leader);
     }
 
     /// Begins with the first use.
@@ -84,13 +84,13 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         if (state != State.UNUSED) {
             return state == State.OPENING || state == State.OPEN;
         }
-        var call = means.relay().newCall(context, leader, means.produce());
+        var call = dependencies.relay().newCall(context, leader, dependencies.produce());
         if (call.isEmpty()) {
             state = State.ENDED;
             return true;
         }
         state = State.OPENING;
-        openedNanos = means.clock().nanoTime();
+        openedNanos = dependencies.clock().nanoTime();
         heardNanos = openedNanos;
         var opened =
                 (ClientCallStreamObserver<Framed<ProduceRequest>>) ClientCalls.asyncBidiStreamingCall(call.get(), this);
@@ -104,32 +104,32 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
     /// Sends the batch once; its answer comes, whatever happens. The batch stays the sender's.
     void append(CheckedBatch batch, Consumer<LeaderAnswer> told) {
         var id = batch.append().id();
-        if (!means.relay().tryEnter(rpc)) {
+        if (!dependencies.relay().tryEnter(rpc)) {
             told.accept(answers.notAppended(id, Relay.full()));
             return;
         }
         synchronized (this) {
             if (state == State.OPENING || state == State.OPEN) {
-                var passenger = new Passenger(batch, told);
-                var correlationId = passengers.add(passenger);
+                var entry = new Entry(batch, told);
+                var correlationId = inFlight.add(entry);
                 if (state == State.OPEN) {
-                    send(passenger, correlationId);
+                    send(entry, correlationId);
                 }
                 lookLater();
                 return;
             }
         }
-        means.relay().leave(rpc);
+        dependencies.relay().leave(rpc);
         told.accept(answers.silent(id, "its stream has ended"));
     }
 
-    private void send(Passenger passenger, long correlationId) {
-        var append = passenger.batch.append();
-        var leftNanos =
-                Math.max(1_000_000, append.deadlineNanos() - means.clock().nanoTime());
+    private void send(Entry entry, long correlationId) {
+        var append = entry.batch.append();
+        var leftNanos = Math.max(
+                1_000_000, append.deadlineNanos() - dependencies.clock().nanoTime());
         var request = ProduceAppend.newBuilder()
                 .setCorrelationId(correlationId)
-                .setTopic(passenger.batch.topic())
+                .setTopic(entry.batch.topic())
                 .setTopicId(
                         UnsafeByteOperations.unsafeWrap(append.id().topicId().toBytes()))
                 .setPartition(append.id().partition())
@@ -141,7 +141,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         append.expectedBaseOffset().ifPresent(expected -> request.setExpectedBaseOffset(expected.value()));
         append.transactionalId().ifPresent(request::setTransactionalId);
         var bytes = append.batch().share();
-        means.relay().passedOn(rpc, bytes.length());
+        dependencies.relay().passedOn(rpc, bytes.length());
         if (requests != null) {
             requests.onNext(
                     Framed.of(ProduceRequest.newBuilder().setAppend(request).build(), bytes));
@@ -160,13 +160,13 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
     public void onNext(ProduceResponse response) {
         List<Told> told = new ArrayList<>();
         synchronized (this) {
-            heardNanos = means.clock().nanoTime();
+            heardNanos = dependencies.clock().nanoTime();
             switch (response.getResponseCase()) {
                 case INITIAL -> {
                     if (state == State.OPENING) {
                         state = State.OPEN;
                         everOpen = true;
-                        passengers.forEach(this::send);
+                        inFlight.forEach(this::send);
                     }
                 }
                 case RESULT -> arrived(response.getResult(), told);
@@ -180,11 +180,11 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
 
     private void arrived(AppendResult result, List<Told> told) {
         var answer = RelayedAnswers.of(result);
-        passengers.take(result.getCorrelationId()).ifPresent(passenger -> told.add(new Told(passenger, answer)));
+        inFlight.take(result.getCorrelationId()).ifPresent(entry -> told.add(new Told(entry, answer)));
     }
 
     private void leaveWhenEmpty() {
-        if (state == State.CLOSING && passengers.isEmpty() && requests != null) {
+        if (state == State.CLOSING && inFlight.isEmpty() && requests != null) {
             state = State.ENDED;
             requests.onCompleted();
         }
@@ -192,24 +192,23 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
 
     private void tell(List<Told> told) {
         for (var each : told) {
-            means.relay().leave(rpc);
-            each.passenger.answers.accept(each.answer);
+            dependencies.relay().leave(rpc);
+            each.entry.answers.accept(each.answer);
         }
     }
 
     @Override
     public void onError(Throwable failure) {
-        means.relay().failed(leader);
+        dependencies.relay().failed(leader);
         var problem = Relay.problem(leader, failure);
         List<Told> told = new ArrayList<>();
         synchronized (this) {
             // A broker that stops ends a stream only when it has answered all that it took from it.
             var surelyNot = !everOpen || problem.getReason() == ErrorReason.ERROR_REASON_SHUTTING_DOWN;
             state = State.ENDED;
-            for (var passenger : passengers.takeAll()) {
-                var id = passenger.batch.append().id();
-                told.add(new Told(
-                        passenger, surelyNot ? answers.notAppended(id, problem) : answers.unknown(id, problem)));
+            for (var entry : inFlight.takeAll()) {
+                var id = entry.batch.append().id();
+                told.add(new Told(entry, surelyNot ? answers.notAppended(id, problem) : answers.unknown(id, problem)));
             }
         }
         tell(told);
@@ -222,11 +221,11 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
 
     /// Called with the monitor held, whenever something is under way.
     private void lookLater() {
-        if (looking || passengers.isEmpty()) {
+        if (looking || inFlight.isEmpty()) {
             return;
         }
         try {
-            var _ = means.relay().timers().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = dependencies.relay().timers().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
             looking = true;
         } catch (RejectedExecutionException e) {
             // The node is stopping, and the call ends with its connection.
@@ -240,14 +239,14 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         boolean late;
         synchronized (this) {
             looking = false;
-            var now = means.clock().nanoTime();
+            var now = dependencies.clock().nanoTime();
             late = state == State.OPENING
                     && now - openedNanos > TimeUnit.MILLISECONDS.toNanos(OPEN_MILLIS_MAX)
                     && requests != null;
-            for (var passenger : passengers.takeOverdue(now, heardNanos)) {
-                var id = passenger.batch.append().id();
+            for (var entry : inFlight.takeOverdue(now, heardNanos)) {
+                var id = entry.batch.append().id();
                 told.add(new Told(
-                        passenger, everOpen ? answers.overdue(id) : answers.silent(id, "it does not answer in time")));
+                        entry, everOpen ? answers.overdue(id) : answers.silent(id, "it does not answer in time")));
             }
             lookLater();
             leaveWhenEmpty();

@@ -42,7 +42,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     private final OpenStreams openStreams;
     private final Appender appender;
     private final AppendRoutes routes;
-    private final RequestMonitor watch;
+    private final RequestMonitor monitor;
     private final ServerCallStreamObserver<ProduceResponse> responses;
     private final CallRights rights = CallRights.current();
     private final Map<Integer, String> aliases = new HashMap<>();
@@ -60,13 +60,13 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
             OpenStreams openStreams,
             Appender appender,
             AppendRoutes routes,
-            RequestMonitor watch,
+            RequestMonitor monitor,
             ServerCallStreamObserver<ProduceResponse> responses) {
         this.facts = facts;
         this.openStreams = openStreams;
         this.appender = appender;
         this.routes = routes;
-        this.watch = watch;
+        this.monitor = monitor;
         this.responses = responses;
         this.quota = new StreamQuota(
                 RequestOrigin.current(),
@@ -219,7 +219,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
             send(response);
             completeIfDone();
         }
-        watch.produced(
+        monitor.produced(
                 result.hasFailure() ? result.getFailure().getProblem().getCode() : 0, System.nanoTime() - begunNanos);
         CallerRunsExecutor.afterwards(this::requestOwed);
     }

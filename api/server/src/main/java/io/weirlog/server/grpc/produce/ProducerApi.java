@@ -37,7 +37,7 @@ public final class ProducerApi implements AutoCloseable {
     private final Appender appender;
     private final ProducerInits inits;
     private final AppendRoutes routes;
-    private final RequestMonitor watch;
+    private final RequestMonitor monitor;
 
     /// @param relay the way to other leaders; empty where other brokers call: what they send goes no further
     public ProducerApi(
@@ -47,7 +47,7 @@ public final class ProducerApi implements AutoCloseable {
             TopicSettings settings,
             BatchAppends appends,
             ProducerIds producerIds,
-            RequestMonitor watch,
+            RequestMonitor monitor,
             Optional<Relay> relay,
             DataPlane methods) {
         this.facts = facts;
@@ -58,11 +58,12 @@ public final class ProducerApi implements AutoCloseable {
                 appends,
                 // What another broker sends is of many clients, which have their shares there.
                 () -> relay.map(_ -> RequestOrigin.current().client()));
-        this.watch = watch;
+        this.monitor = monitor;
         this.methods = methods;
         this.routes = new AppendRoutes(
                 appends.local(),
-                relay.map(way -> new AppendPaths.Means(way, topics, ReplicationClock.SYSTEM, methods.produce())));
+                relay.map(
+                        way -> new AppendPaths.Dependencies(way, topics, ReplicationClock.SYSTEM, methods.produce())));
         this.inits = new ProducerInits(producerIds);
     }
 
@@ -76,7 +77,7 @@ public final class ProducerApi implements AutoCloseable {
 
     private StreamObserver<Framed<ProduceRequest>> produce(StreamObserver<ProduceResponse> responses) {
         return new ProduceStream(
-                facts, openStreams, appender, routes, watch, (ServerCallStreamObserver<ProduceResponse>) responses);
+                facts, openStreams, appender, routes, monitor, (ServerCallStreamObserver<ProduceResponse>) responses);
     }
 
     /// For callers in this process.

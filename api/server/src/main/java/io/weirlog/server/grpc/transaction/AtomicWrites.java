@@ -81,10 +81,10 @@ public final class AtomicWrites {
     ///
     /// @param begun called once before anything is written, or the request has failed
     CompletableFuture<WriteResponse> write(WritePlan plan, Runnable begun) {
-        return new Course(plan, begun).run();
+        return new Attempt(plan, begun).run();
     }
 
-    private final class Course {
+    private final class Attempt {
         private final Executor executor = RequestOrigin.keptBy(AtomicWrites.this.executor);
         /// It is cancelled when the client is gone.
         private final Context call = Context.current();
@@ -95,7 +95,7 @@ public final class AtomicWrites {
         private final Optional<TopicPartition> group;
         private volatile boolean failed;
 
-        Course(WritePlan plan, Runnable begun) {
+        Attempt(WritePlan plan, Runnable begun) {
             this.plan = plan;
             this.begun = begun;
             this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(plan.timeoutMillis());

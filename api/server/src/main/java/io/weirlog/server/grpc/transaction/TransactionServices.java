@@ -70,7 +70,7 @@ public final class TransactionServices implements AutoCloseable {
                 topics.self(),
                 new TransactionKind(
                         config(config), producerIds::nextForTransactions, new MarkerWriter(leaders, executor, timers)),
-                new Coordinators.Surroundings(
+                new Coordinators.Dependencies(
                         CoordinatorPartitions.of(partitions),
                         ReplicationClock.SYSTEM,
                         executor,

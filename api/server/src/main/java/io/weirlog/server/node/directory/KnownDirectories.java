@@ -70,8 +70,8 @@ final class KnownDirectories {
     /// keep the node from starting: it writes only news, and goes on without them if it has to.
     void write(Collection<BrokerDirectory> opened, Collection<Path> configured) {
         try {
-            for (var folder : opened) {
-                byPath.put(absolute(folder.root()), new Known(folder.id(), mountPoint(folder.root())));
+            for (var directory : opened) {
+                byPath.put(absolute(directory.root()), new Known(directory.id(), mountPoint(directory.root())));
             }
             byPath.keySet()
                     .retainAll(
@@ -96,8 +96,8 @@ final class KnownDirectories {
     }
 
     /// The highest directory above the folder, or above where it would be, that is on the same file system.
-    private static Path mountPoint(Path folder) throws IOException {
-        var existing = absolute(folder);
+    private static Path mountPoint(Path directory) throws IOException {
+        var existing = absolute(directory);
         for (var parent = existing.getParent(); !Files.exists(existing) && parent != null; ) {
             existing = parent;
             parent = existing.getParent();

@@ -13,18 +13,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 final class PrivateDirectory {
     private PrivateDirectory() {}
 
-    static void create(Path folder) throws IOException {
-        if (Files.isDirectory(folder)) {
+    static void create(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
             return;
         }
-        var parent = folder.toAbsolutePath().getParent();
+        var parent = directory.toAbsolutePath().getParent();
         if (parent != null) {
             Files.createDirectories(parent);
         }
         try {
-            Files.createDirectory(folder, rights());
+            Files.createDirectory(directory, rights());
         } catch (FileAlreadyExistsException e) {
-            if (!Files.isDirectory(folder)) {
+            if (!Files.isDirectory(directory)) {
                 throw e;
             }
         }

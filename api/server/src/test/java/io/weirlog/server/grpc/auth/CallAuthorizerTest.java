@@ -39,34 +39,34 @@ class CallAuthorizerTest {
     void theRequestsOfAStreamAreJudgedOnceForAllUntilARuleChanges() {
         var origin = RequestOrigin.current();
         origin.proved(origin.client().provedToBe("ann"));
-        var trail = new AuditLog(Clock.systemUTC());
-        var guard = new AclAuthorizer(
+        var auditLog = new AuditLog(Clock.systemUTC());
+        var authorizer = new AclAuthorizer(
                 AuthMode.ON,
                 new FixedRights(Set.of()),
                 () -> {
                     looks++;
                     return access;
                 },
-                new DenialRecorder(new SimpleMeterRegistry(), trail));
+                new DenialRecorder(new SimpleMeterRegistry(), auditLog));
         var method = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
-        var judge = new CallAuthorizer(
+        var callAuthorizer = new CallAuthorizer(
                 RpcRights.table().stream()
                         .filter(rpc -> rpc.method().equals(method))
                         .findFirst()
                         .orElseThrow(),
                 new Authentication(origin, Optional.empty(), Optional.empty()),
-                guard,
+                authorizer,
                 () -> MetadataImage.of(MetadataState.EMPTY),
-                trail);
+                auditLog);
         var append = ProduceRequest.getDefaultInstance();
-        assertTrue(judge.refusal(append, true).isEmpty());
+        assertTrue(callAuthorizer.refusal(append, true).isEmpty());
         looks = 0;
         for (int i = 0; i < 10; i++) {
-            assertTrue(judge.refusal(append, true).isEmpty());
+            assertTrue(callAuthorizer.refusal(append, true).isEmpty());
         }
         assertEquals(10, looks, "whether the rules are still the same, and no more");
         access = access.evolve(new AccessEvent.RulesChanged(List.of(RULE), List.of()));
-        assertTrue(judge.refusal(append, true).isPresent());
-        assertTrue(judge.withdrawn().isPresent());
+        assertTrue(callAuthorizer.refusal(append, true).isPresent());
+        assertTrue(callAuthorizer.withdrawn().isPresent());
     }
 }

@@ -66,7 +66,7 @@ class ChangingRulesTest {
         return AccessImage.EMPTY.evolve(new AccessEvent.RulesChanged(List.of(), List.of(rule)));
     }
 
-    private static AclAuthorizer guard(Supplier<AccessImage> access) {
+    private static AclAuthorizer authorizer(Supplier<AccessImage> access) {
         return new AclAuthorizer(
                 AuthMode.ON,
                 new FixedRights(Set.of()),
@@ -74,7 +74,7 @@ class ChangingRulesTest {
                 new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(CLOCK)));
     }
 
-    private static BrokerAuthenticator logins(Supplier<AccessImage> access) {
+    private static BrokerAuthenticator authenticator(Supplier<AccessImage> access) {
         var config = new NodeConfig.Auth(
                 AuthMode.ON,
                 Set.of(),
@@ -85,12 +85,13 @@ class ChangingRulesTest {
         return new BrokerAuthenticator(config, access, CLOCK, Optional.empty());
     }
 
-    private static CallAuthorizer judge(MethodDescriptor<?, ?> method, Authentication admission, AclAuthorizer guard) {
+    private static CallAuthorizer callAuthorizer(
+            MethodDescriptor<?, ?> method, Authentication authentication, AclAuthorizer authorizer) {
         var rpc = RpcRights.table().stream()
                 .filter(row -> row.method().equals(method.getFullMethodName()))
                 .findFirst()
                 .orElseThrow();
-        return new CallAuthorizer(rpc, admission, guard, () -> MetadataImage.EMPTY, new AuditLog(CLOCK));
+        return new CallAuthorizer(rpc, authentication, authorizer, () -> MetadataImage.EMPTY, new AuditLog(CLOCK));
     }
 
     private static Authentication ann(Optional<Credentials> shown) {
@@ -105,8 +106,8 @@ class ChangingRulesTest {
         var refusals = new HashSet<Boolean>();
         for (int looks = 0; looks < 4; looks++) {
             var images = new ArrayDeque<>(Collections.nCopies(looks, before));
-            var guard = guard(() -> images.isEmpty() ? after : images.remove());
-            refusals.add(judge(method, ann(Optional.empty()), guard)
+            var authorizer = authorizer(() -> images.isEmpty() ? after : images.remove());
+            refusals.add(callAuthorizer(method, ann(Optional.empty()), authorizer)
                     .refusal(request, false)
                     .isPresent());
         }
@@ -139,11 +140,11 @@ class ChangingRulesTest {
     /// It knows no tokens yet.
     @Test
     void aNodeThatStartsCallsNoTokenWrong() {
-        var guard = guard(() -> AccessImage.EMPTY);
-        var logins = logins(() -> AccessImage.EMPTY);
-        try (var open = new AuthorizedStreams(logins, guard, CLOCK)) {
+        var authorizer = authorizer(() -> AccessImage.EMPTY);
+        var authenticator = authenticator(() -> AccessImage.EMPTY);
+        try (var open = new AuthorizedStreams(authenticator, authorizer, CLOCK)) {
             var door = new AuthInterceptor(
-                    logins, guard, () -> MetadataImage.EMPTY, open, new AuditLog(CLOCK), Runnable::run);
+                    authenticator, authorizer, () -> MetadataImage.EMPTY, open, new AuditLog(CLOCK), Runnable::run);
             var refusal = door.refusal(
                     ANN.unproved(), Optional.of("Bearer good"), RequiredPermission.cluster(Operation.DESCRIBE));
             assertEquals(Status.Code.UNAVAILABLE.value(), refusal.orElseThrow().getCode());
@@ -154,8 +155,8 @@ class ChangingRulesTest {
     @Test
     void aNameOfNothingIsNotKept() {
         for (var rules : List.of(AccessImage.EMPTY, allowing(Operation.WRITE, ResourceType.TOPIC, "*"))) {
-            var rights =
-                    new CallRights(guard(() -> rules), ann(Optional.empty()).origin(), _ -> Optional.empty());
+            var rights = new CallRights(
+                    authorizer(() -> rules), ann(Optional.empty()).origin(), _ -> Optional.empty());
             var name = new WeakReference<>("x".repeat(1 << 20));
             var refusal = rights.writeRefusal(Objects.requireNonNull(name.get()), "");
             assertEquals(rules == AccessImage.EMPTY, refusal.isPresent());
@@ -179,16 +180,16 @@ class ChangingRulesTest {
                 AccessImage.EMPTY.evolve(new AccessEvent.TokenCreated(token)),
                 AccessImage.EMPTY.evolve(new AccessEvent.TokenRevoked(token.id())));
         var access = new AtomicReference<>(images.getFirst());
-        var logins = logins(access::get);
+        var authenticator = authenticator(access::get);
         var shown = new Credentials.Bearer("secret");
-        assertTrue(Credentials.quickly(logins, shown).isPresent());
+        assertTrue(Credentials.quickly(authenticator, shown).isPresent());
         access.set(images.getLast());
-        var guard = guard(access::get);
+        var authorizer = authorizer(access::get);
         var ended = new CompletableFuture<Status>();
-        try (var open = new AuthorizedStreams(logins, guard, CLOCK)) {
+        try (var open = new AuthorizedStreams(authenticator, authorizer, CLOCK)) {
             open.opened(
                     new AbortableCall<>(new SomeStream(ended)),
-                    judge(ConsumerServiceGrpc.getConsumeMethod(), ann(Optional.of(shown)), guard));
+                    callAuthorizer(ConsumerServiceGrpc.getConsumeMethod(), ann(Optional.of(shown)), authorizer));
             assertEquals(
                     Status.Code.UNAUTHENTICATED, ended.get(20, TimeUnit.SECONDS).getCode());
         }

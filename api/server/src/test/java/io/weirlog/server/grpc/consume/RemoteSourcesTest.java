@@ -55,10 +55,10 @@ class RemoteSourcesTest {
         var server = leader();
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF));
                 var relay = relay(server.getPort())) {
-            var means = new RemoteSources.Means(relay, led.topics, led.partitions, methods);
+            var dependencies = new RemoteSources.Dependencies(relay, led.topics, led.partitions, methods);
             // What comes back is of no interest here.
             var reader = new RemoteSources.Reader(Isolation.ISOLATION_UNSPECIFIED, Context.ROOT, _ -> {});
-            try (var sources = new RemoteSources(means, reader, new Nobody())) {
+            try (var sources = new RemoteSources(dependencies, reader, new Nobody())) {
                 for (var i = 0; i <= STREAM_PARTITIONS_MAX; i++) {
                     var id = new TopicPartition(LedPartition.ID.topicId(), i);
                     sources.attach(

@@ -94,12 +94,12 @@ class ProduceLinkTest {
     }
 
     private ProduceLink link() {
-        var means = new AppendPaths.Means(
+        var dependencies = new AppendPaths.Dependencies(
                 relay,
                 new TopicLookup(feed, new BrokerId(1), CompletableFuture::new, Runnable::run),
                 ReplicationClock.SYSTEM,
                 methods.produce());
-        var link = new ProduceLink(means, LEADER, RelayedRpc.PRODUCE, "test");
+        var link = new ProduceLink(dependencies, LEADER, RelayedRpc.PRODUCE, "test");
         assertTrue(link.open(Context.ROOT));
         return link;
     }

@@ -102,10 +102,10 @@ public final class ReadPort {
         var epoch = lastEpoch.isPresent()
                 ? Optional.of(new LeaderEpoch(lastEpoch.getAsInt()))
                 : Optional.<LeaderEpoch>empty();
-        var judged = reads.readNow(new PartitionRead(id, from, epoch, BYTES_MAX, isolation, fromFollower));
-        return switch (judged.outcome()) {
+        var provisional = reads.readNow(new PartitionRead(id, from, epoch, BYTES_MAX, isolation, fromFollower));
+        return switch (provisional.outcome()) {
             case PartitionReadResult.Refused(var refusal) ->
-                new Answer.Refused(problems.of(topic, id, from, refusal), judged.in());
+                new Answer.Refused(problems.of(topic, id, from, refusal), provisional.in());
             case PartitionReadResult.Data data -> {
                 try (var slice = data.slice()) {
                     var bytes = ByteBuffer.allocate(slice.length());
@@ -129,9 +129,9 @@ public final class ReadPort {
 
     /// @return empty if this broker cannot tell
     public Optional<Latest> latest(TopicPartition id) {
-        var judged = reads.listNow(id, new OffsetQuery.Latest(), IsolationLevel.READ_UNCOMMITTED);
-        return judged.outcome() instanceof OffsetResult.Found(var offset, var _, var _)
-                ? judged.in().map(epoch -> new Latest(offset.value(), epoch))
+        var provisional = reads.listNow(id, new OffsetQuery.Latest(), IsolationLevel.READ_UNCOMMITTED);
+        return provisional.outcome() instanceof OffsetResult.Found(var offset, var _, var _)
+                ? provisional.in().map(epoch -> new Latest(offset.value(), epoch))
                 : Optional.empty();
     }
 }
