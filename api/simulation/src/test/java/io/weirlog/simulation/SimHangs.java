@@ -130,6 +130,10 @@ final class SimHangs {
                                 && !moved.inSyncReplicas().contains(leader),
                 "liveness: the disk of %s hangs, and its replica does not stay out of sync",
                 leader);
+        ClusterOracle.check(
+                isNeeded(leader, moved) || isOutpaced(cluster.node(leader.value())),
+                "liveness: only the disk of %s hangs, and it stays ready",
+                leader);
         world.count("hung leader replaced at rest");
         end();
     }
@@ -150,6 +154,16 @@ final class SimHangs {
         cluster.runFor(SETTLE_MICROS);
         ClusterOracle.check(
                 cluster.latestPartition(id).equals(before), "liveness: all disks hang alike, and a replica has left");
+        ClusterOracle.check(
+                cluster.nodes().stream().noneMatch(SimHangs::isOutpaced),
+                "liveness: all disks hang alike, and a broker is not ready");
         end();
+    }
+
+    private static boolean isOutpaced(SimNode node) {
+        return node.life()
+                .flatMap(life -> life.hangs().late())
+                .filter(late -> late.isOutpaced(node.id()))
+                .isPresent();
     }
 }

@@ -130,7 +130,7 @@ class FrozenDiskTest {
                 "explain names the disk",
                 () -> client.admin().explain().broker(broker).findings().stream()
                         .anyMatch(finding -> finding.kind().endsWith("DIRECTORY_LATE")));
-        assertEquals(HttpURLConnection.HTTP_UNAVAILABLE, readiness(id));
+        await("node " + id + " is not ready", () -> readiness(id) == HttpURLConnection.HTTP_UNAVAILABLE);
         client.admin().alterTopic(TOPIC, Map.of("retention.ms", Long.toString(1_000_000_000 + rounds)), Set.of());
         eventually(
                 "the replicas are out",

@@ -83,6 +83,11 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
         }
     }
 
+    /// Whether the active controller bars replicas of this broker, because other brokers' disks are much faster.
+    public boolean isOutpaced(BrokerId self) {
+        return bar.get().replicas().containsKey(self);
+    }
+
     private void applyBar() {
         executor.execute(() -> broker.bar(bar.get().replicas()));
     }

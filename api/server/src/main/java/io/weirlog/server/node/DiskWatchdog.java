@@ -94,8 +94,7 @@ final class DiskWatchdog implements AutoCloseable {
         return () -> listeners.remove(listener);
     }
 
-    /// Why the node is not ready, if one of its disks is late. A disk that recovers leaves it ready: its node may be
-    /// the only one, or all disks may have been slow alike.
+    /// Names the disks that are late now. One that recovers does not count.
     Optional<String> problem() {
         return disks.stream()
                 .filter(disk -> disk.watch().verdict().state() == DiskHealth.State.LATE)

@@ -107,11 +107,7 @@ public final class Node implements AutoCloseable {
                 internal.serve(part.replication()::follow);
             });
             joinMetadata();
-            var ofRole = broker.map(part -> (Readiness) part::readiness).orElse(metadata::readiness);
-            readiness.set(() -> metadata.disks()
-                    .problem()
-                    .<Readiness.State>map(Readiness.State.NotReady::new)
-                    .orElseGet(ofRole::state));
+            readiness.set(broker.map(part -> (Readiness) part::readiness).orElse(metadata::readiness));
             if (broker.isPresent()) {
                 watch(broker.get().failure());
                 serveHttp(broker.get());

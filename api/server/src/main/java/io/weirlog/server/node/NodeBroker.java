@@ -76,6 +76,7 @@ final class NodeBroker implements AutoCloseable {
     private volatile @Nullable BrokerLifecycleManager lifecycle;
     /// There once the broker serves clients.
     private volatile @Nullable CatchUp catchUp;
+    private volatile @Nullable LateDisks lateDisks;
 
     /// Listens for clients and turns them away until [#start].
     ///
@@ -219,6 +220,7 @@ final class NodeBroker implements AutoCloseable {
         resources.opened((AutoCloseable) thread::shutdown);
         var late = new LateDisks(broker, partitions, storage.watches(), DiskWatchdog::nowMillis, thread);
         resources.opened(metadata.disks().afterEachLook(late::tick));
+        lateDisks = late;
         return late;
     }
 
@@ -280,6 +282,12 @@ final class NodeBroker implements AutoCloseable {
         }
         if (!begun.inService() || isFencedIn(metadata.feed().image())) {
             return new Readiness.State.NotReady("the broker is out of service");
+        }
+        // Disks that are all late alike would take the whole cluster out of its load balancer.
+        var late = lateDisks;
+        var diskProblem = metadata.disks().problem().filter(_ -> late != null && late.isOutpaced(config.nodeId()));
+        if (diskProblem.isPresent()) {
+            return new Readiness.State.NotReady(diskProblem.get());
         }
         var catching = catchUp;
         return catching == null

@@ -265,7 +265,12 @@ final class NodeMetadata implements AutoCloseable {
     /// Whether the node takes part in the metadata, for one that is no broker.
     Readiness.State readiness() {
         return switch (quorum.map(MetadataQuorum::role).orElseGet(QuorumRole.Searching::new)) {
-            case QuorumRole.Active _, QuorumRole.Following _ -> new Readiness.State.Ready();
+            // An active controller hands over by itself if the others' disks are faster.
+            case QuorumRole.Active _ -> new Readiness.State.Ready();
+            case QuorumRole.Following _ ->
+                disks.problem()
+                        .<Readiness.State>map(Readiness.State.NotReady::new)
+                        .orElseGet(Readiness.State.Ready::new);
             case QuorumRole.Searching() -> new Readiness.State.NotReady("no active controller is known");
             case QuorumRole.NotVoter() -> new Readiness.State.NotReady("the node is not one of the controllers");
         };
