@@ -62,12 +62,18 @@ class RepairCommandsTest {
 
             damage(1, "pay 100");
             assertEquals(
-                    ErrorReason.ERROR_REASON_LOG_CORRUPT,
+                    ErrorReason.ERROR_REASON_STORAGE_FAILED,
                     fetch(relay).getProblem().getReason());
             await(() -> values(relay).equals(List.of("pay 100", "pay 101", "pay 102")));
 
+            // The Java consumer gets encoded batches, and finds the damage itself.
+            damage(1, "pay 101");
+            var consumed = run(relay, "consume pay --max-records 3 --print value");
+            assertEquals(List.of("pay 100", "pay 101", "pay 102"), consumed.lines(), consumed::toString);
+
             damage(1, "pay 100");
             damage(2, "pay 100");
+            await(() -> fetch(relay).getProblem().getReason() == ErrorReason.ERROR_REASON_LOG_CORRUPT);
             await(() -> values(relay).isEmpty()
                     && run(relay, "cluster health").out().contains("a good copy of the offsets 0 to 0"));
             var command = "topic skip-lost pay --partition 0 --first 0 --last 0";

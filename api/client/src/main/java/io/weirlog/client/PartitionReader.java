@@ -69,8 +69,11 @@ final class PartitionReader {
         } catch (MalformedBatchException e) {
             var reading = current.reading();
             drop();
-            reading.unreadable();
-            throw corrupt(reading, e);
+            if (!reading.unreadable()) {
+                throw corrupt(reading, e);
+            }
+            // The broker validates the first read after a seek, and repairs what it finds.
+            seek(reading, reading.position());
         } catch (RuntimeException | Error e) {
             // The records added before must not be lost with it: they count as read.
             throw unreadable(current.reading(), e);

@@ -5,6 +5,7 @@ import io.weirlog.v1.Batch;
 import io.weirlog.v1.Seek;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /// Where a consumer is in one partition. Pure; it outlives streams.
 ///
@@ -45,6 +46,7 @@ final class PartitionReading {
     /// Whether everything sent so far, and now wanted, was taken: then the end may be believed.
     private boolean inStep = true;
     private boolean unreadable;
+    private OptionalLong damagedAt = OptionalLong.empty();
     /// Whether anything came of it since it came to this consumer.
     private boolean served;
     private int troubles;
@@ -269,9 +271,14 @@ final class PartitionReading {
     }
 
     /// Bytes at this position are damaged: nothing is taken until a seek.
-    void unreadable() {
+    ///
+    /// @return whether the damage is met for the first time
+    boolean unreadable() {
+        var isNew = damagedAt.isEmpty() || damagedAt.getAsLong() != position;
+        damagedAt = OptionalLong.of(position);
         unreadable = true;
         inStep = false;
+        return isNew;
     }
 
     /// Counts the passing troubles since the last batch. In trouble before anything else, the broker may not even know

@@ -115,6 +115,12 @@ public final class PartitionReads {
                 : new ReadRefusal.StorageFailed("it cannot be read");
     }
 
+    /// Whether all other replicas have answered a repair of this broker's replica, and none has some of its records.
+    public boolean hasLostRecords(TopicPartition id) {
+        var damage = partitions.damage(id);
+        return !damage.lost().isEmpty() && damage.unanswered().isEmpty();
+    }
+
     /// Reports batches that cannot be decoded. They came from this broker's replica, or were relayed from the leader.
     public void report(TopicPartition id, OffsetRange range, Optional<Leader> leader) {
         partitions.damaged(id, range);

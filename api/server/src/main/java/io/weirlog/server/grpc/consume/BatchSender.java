@@ -59,8 +59,12 @@ final class BatchSender {
         var end = slice.nextOffset().value();
         if (form.encoded()) {
             if (!cursor.validated) {
+                var problem = reader.validate(cursor.id, slice, cursor.position);
+                if (problem.isPresent()) {
+                    slice.close();
+                    return problem;
+                }
                 cursor.validated = true;
-                reader.validate(cursor.id, slice, cursor.position);
             }
             var bytes = slice.length();
             var count = offsets(cursor, end);

@@ -23,7 +23,7 @@ final class OffsetReader {
 
     OffsetReader(TopicLookup topics, PartitionReads reads) {
         this.reads = reads;
-        this.problems = new ReadProblems(topics);
+        this.problems = new ReadProblems(topics, reads);
     }
 
     /// Finds where a reader begins. An offset must be in the log or at its end.

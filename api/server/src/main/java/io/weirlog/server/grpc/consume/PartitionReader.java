@@ -49,7 +49,7 @@ public final class PartitionReader {
     PartitionReader(TopicLookup topics, PartitionReads reads, int decompressedBytesMax) {
         this.topics = topics;
         this.reads = reads;
-        this.problems = new ReadProblems(topics);
+        this.problems = new ReadProblems(topics, reads);
         this.unpacker = new BatchUnpacker(decompressedBytesMax);
     }
 
@@ -117,20 +117,34 @@ public final class PartitionReader {
     /// Reports damage in a slice that is sent encoded. A client that finds damage cannot report it, but reads there
     /// again. So the first read after a start or a seek is validated, and the repair need not wait for the
     /// scrubber.
-    void validate(TopicPartition id, LogSlice slice, long firstOffset) {
+    ///
+    /// @return a problem if the first batch is damaged; the client may have sound batches before later damage
+    Optional<Problem> validate(TopicPartition id, LogSlice slice, long firstOffset) {
         var endOffset = slice.nextOffset().value();
         var bytes = ByteBuffer.allocate(slice.length());
         try {
             slice.copyTo(bytes);
-            var batches = new CheckedBatches(bytes.flip(), firstOffset, endOffset);
-            while (batches.hasNext()) {
-                var _ = batches.next();
-            }
-        } catch (MalformedBatchException e) {
-            reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), Optional.empty());
         } catch (IOException e) {
-            reads.logFailure(id, e);
+            return Optional.of(problems.of(id, reads.refusal(id, e)));
         }
+        var damaged = firstDamaged(bytes.flip(), firstOffset, endOffset);
+        if (damaged.isPresent()) {
+            reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), Optional.empty());
+        }
+        return damaged.equals(OptionalInt.of(0)) ? Optional.of(problems.damaged(id)) : Optional.empty();
+    }
+
+    /// Returns the position among the batches of the first one that is not as it was written.
+    private static OptionalInt firstDamaged(ByteBuffer bytes, long firstOffset, long endOffset) {
+        var batches = new CheckedBatches(bytes, firstOffset, endOffset);
+        for (var position = 0; batches.hasNext(); position++) {
+            try {
+                var _ = batches.next();
+            } catch (MalformedBatchException e) {
+                return OptionalInt.of(position);
+            }
+        }
+        return OptionalInt.empty();
     }
 
     /// Plain records, or what keeps them from being read.
@@ -147,7 +161,7 @@ public final class PartitionReader {
         try {
             slice.copyTo(bytes);
         } catch (IOException e) {
-            return new Decoded.Failed(ReadProblems.of(reads.refusal(id, e)));
+            return new Decoded.Failed(problems.of(id, reads.refusal(id, e)));
         }
         return decode(id, bytes.flip(), aborted, firstOffset, slice.nextOffset().value(), room);
     }
@@ -192,8 +206,12 @@ public final class PartitionReader {
                             firstOffset,
                             leftOut,
                             e));
-            return new Decoded.Failed(ServerProblems.logCorrupt(
-                    "a batch at or after offset " + firstOffset + " cannot be decoded: " + e.getMessage()));
+            // A batch that is as it was written fails alike on every replica.
+            return new Decoded.Failed(
+                    firstDamaged(bytes, firstOffset, endOffset).isPresent()
+                            ? problems.damaged(id)
+                            : ServerProblems.logCorrupt("a batch at or after offset " + firstOffset
+                                    + " cannot be decoded: " + e.getMessage()));
         }
     }
 }

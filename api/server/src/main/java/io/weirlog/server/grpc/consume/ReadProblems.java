@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.ReadRefusal;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.Problem;
@@ -9,9 +10,11 @@ import io.weirlog.v1.Problem;
 /// Puts into the contract's words why a partition was not read.
 final class ReadProblems {
     private final TopicLookup topics;
+    private final PartitionReads reads;
 
-    ReadProblems(TopicLookup topics) {
+    ReadProblems(TopicLookup topics, PartitionReads reads) {
         this.topics = topics;
+        this.reads = reads;
     }
 
     /// @param offset that the client asked for, if it did
@@ -25,16 +28,26 @@ final class ReadProblems {
             case ReadRefusal.UnknownEpoch(var current) ->
                 ServerProblems.invalidRequest(
                         "`last_leader_epoch` is not one that the partition has had: the latest is " + current);
-            case ReadRefusal.Unreadable unreadable -> of(unreadable);
+            case ReadRefusal.Unreadable unreadable -> of(id, unreadable);
         };
     }
 
-    static Problem of(ReadRefusal.Unreadable refusal) {
+    Problem of(TopicPartition id, ReadRefusal.Unreadable refusal) {
         return switch (refusal) {
             case ReadRefusal.Overloaded(var limit) -> ServerProblems.overloaded(limit);
-            case ReadRefusal.Corrupt() ->
-                ServerProblems.logCorrupt("the partition's log is damaged there; the broker's log names the file");
+            case ReadRefusal.Corrupt() -> damaged(id);
             case ReadRefusal.StorageFailed(var message) -> ServerProblems.storageFailed(message);
         };
+    }
+
+    /// Clients retry `STORAGE_FAILED` and give up at `LOG_CORRUPT`, so the second waits until no repair can succeed.
+    Problem damaged(TopicPartition id) {
+        var hasOthers = topics.image()
+                .partition(id)
+                .filter(partition -> partition.replicas().size() > 1)
+                .isPresent();
+        return hasOthers && !reads.hasLostRecords(id)
+                ? ServerProblems.storageFailed("its log is damaged there, and is being repaired from another replica")
+                : ServerProblems.logCorrupt("the partition's log is damaged there; the broker's log names the file");
     }
 }

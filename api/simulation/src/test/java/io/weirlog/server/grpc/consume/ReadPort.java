@@ -56,7 +56,7 @@ public final class ReadPort {
         this.facts = new NodeFacts("cluster", self, "simulated", limits);
         this.openStreams = new OpenStreams(timers);
         this.reads = new PartitionReads(partitions);
-        this.problems = new ReadProblems(topics);
+        this.problems = new ReadProblems(topics, reads);
         this.reader = new PartitionReader(topics, reads, REQUEST_BYTES_MAX);
         var offsetReader = new OffsetReader(topics, reads);
         var offsets = new OffsetLookups(topics, offsetReader, Optional.empty(), Runnable::run);
