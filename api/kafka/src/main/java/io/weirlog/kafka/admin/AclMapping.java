@@ -44,7 +44,7 @@ final class AclMapping {
                         rule.allow() ? AclPermissionType.ALLOW : AclPermissionType.DENY));
     }
 
-    /// The rule in the contract's words, which the service checks.
+    /// Returns the rule as the contract has it. The service validates it.
     ///
     /// @throws org.apache.kafka.common.errors.ApiException if there can be no such rule here
     static AclRule rule(AclBinding binding) {

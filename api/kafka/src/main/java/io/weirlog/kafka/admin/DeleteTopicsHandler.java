@@ -103,7 +103,7 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
         try {
             calls.ask(service -> service.deleteTopic(request.build()));
         } catch (InconsistentTopicIdException e) {
-            // Somebody else has deleted the topic meanwhile, and created another one.
+            // Another client has deleted the topic meanwhile, and created another one.
             throw Errors.UNKNOWN_TOPIC_ID.exception(e.getMessage());
         }
         var result = new DeletableTopicResult().setName(request.getName());

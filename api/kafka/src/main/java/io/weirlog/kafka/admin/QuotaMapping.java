@@ -54,7 +54,7 @@ final class QuotaMapping {
                                 .toList()));
     }
 
-    /// The contract's word.
+    /// Returns the contract's name for one of Kafka's keys.
     static String key(String kafka) {
         return limit(kafka).key();
     }
@@ -90,7 +90,7 @@ final class QuotaMapping {
         };
     }
 
-    /// @throws org.apache.kafka.common.errors.ApiException if nobody can have a quota that way
+    /// @throws org.apache.kafka.common.errors.ApiException if the entity is of a type without quotas
     static QuotaSubject subject(Map<String, @Nullable String> entity) {
         var subject = QuotaSubject.newBuilder();
         entity.forEach((type, given) -> {

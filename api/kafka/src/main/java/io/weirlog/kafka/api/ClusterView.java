@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Describes brokers and partitions in Kafka's terms. Clients connect to the brokers that it names, so it names only
 /// those with a Kafka port, each with its address for the clients of this listener.
 public final class ClusterView {
-    private static final int NOBODY = -1;
+    private static final int NO_BROKER = -1;
     /// From this version on clients know the error for a leader that has no port for them.
     private static final int LISTENER_NOT_FOUND_SINCE = 6;
 
@@ -75,7 +75,7 @@ public final class ClusterView {
         return new MetadataResponsePartition()
                 .setErrorCode(error.code())
                 .setPartitionIndex(partition.partition())
-                .setLeaderId(leader.filter(_ -> reachable).map(BrokerId::value).orElse(NOBODY))
+                .setLeaderId(leader.filter(_ -> reachable).map(BrokerId::value).orElse(NO_BROKER))
                 .setLeaderEpoch(partition.leaderEpoch().value())
                 .setReplicaNodes(ids(partition.replicas()))
                 .setIsrNodes(ids(partition.inSyncReplicas()))

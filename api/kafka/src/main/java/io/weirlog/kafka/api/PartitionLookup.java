@@ -53,8 +53,7 @@ public final class PartitionLookup {
         };
     }
 
-    /// What is wrong if a client and this broker know different leader epochs of the partition (KIP-320): one of
-    /// them is behind.
+    /// Returns the error if a client and this broker know different leader epochs of the partition (KIP-320).
     ///
     /// @param clientEpoch negative if the client does not say
     public Errors epochError(TopicPartition id, int clientEpoch) {

@@ -114,15 +114,15 @@ public final class ConsumerGroupDescribeHandler
     }
 
     private static Member member(GroupReply.MemberDescription member, MetadataImage image) {
-        var terms = member.terms();
+        var metadata = member.terms();
         return new Member()
                 .setMemberId(member.member().value())
-                .setInstanceId(terms.instance().map(InstanceId::value).orElse(null))
-                .setRackId(terms.rack().isEmpty() ? null : terms.rack())
+                .setInstanceId(metadata.instance().map(InstanceId::value).orElse(null))
+                .setRackId(metadata.rack().isEmpty() ? null : metadata.rack())
                 .setMemberEpoch(member.current().epoch())
-                .setClientId(terms.clientId())
-                .setSubscribedTopicNames(terms.subscription().topics())
-                .setSubscribedTopicRegex(terms.subscription().pattern().orElse(null))
+                .setClientId(metadata.clientId())
+                .setSubscribedTopicNames(metadata.subscription().topics())
+                .setSubscribedTopicRegex(metadata.subscription().pattern().orElse(null))
                 .setAssignment(assignment(member.current().assigned().keySet(), image))
                 .setTargetAssignment(assignment(member.target(), image))
                 .setMemberType(CONSUMER);

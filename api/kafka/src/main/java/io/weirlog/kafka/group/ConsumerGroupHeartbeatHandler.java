@@ -111,12 +111,12 @@ public final class ConsumerGroupHeartbeatHandler
         var group = new GroupId(request.groupId());
         var member =
                 new MemberId(request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId());
-        var terms = ConsumerOptions.first(request, context.client());
+        var metadata = ConsumerOptions.first(request, context.client());
         return groups.from(context)
-                .ask(new GroupRequest.Join(group, member, terms))
+                .ask(new GroupRequest.Join(group, member, metadata))
                 .thenApply(reply -> {
                     var joined = (GroupReply.Membership) reply;
-                    members.joined(group, member, ConsumerMember.after(terms, new TreeSet<>(), joined));
+                    members.joined(group, member, ConsumerMember.after(metadata, new TreeSet<>(), joined));
                     return response(joined, true);
                 });
     }
@@ -165,20 +165,20 @@ public final class ConsumerGroupHeartbeatHandler
         if (epoch < 0) {
             throw Errors.INVALID_REQUEST.exception("there is no member epoch " + epoch);
         }
-        var terms = ConsumerOptions.changed(known.terms(), request);
+        var metadata = ConsumerOptions.changed(known.metadata(), request);
         var held = known.held(
                 epoch, Optional.ofNullable(request.topicPartitions()).map(ConsumerGroupHeartbeatHandler::partitions));
         var heartbeat = new GroupRequest.Heartbeat(
                 group,
                 member,
                 epoch,
-                terms.instance(),
-                Optional.of(terms).filter(now -> !now.equals(known.terms())),
+                metadata.instance(),
+                Optional.of(metadata).filter(now -> !now.equals(known.metadata())),
                 held,
                 0);
         return groups.from(context).ask(heartbeat).thenApply(reply -> {
             var now = (GroupReply.Membership) reply;
-            members.answered(group, member, ConsumerMember.after(terms, held, now));
+            members.answered(group, member, ConsumerMember.after(metadata, held, now));
             // A member that sends its subscription again may have missed an answer.
             return response(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
         });
@@ -225,7 +225,7 @@ public final class ConsumerGroupHeartbeatHandler
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> pause(
             GroupId group, MemberId member, ConsumerMember known) {
         var last = new GroupRequest.Heartbeat(
-                group, member, known.epoch(), known.terms().instance(), Optional.empty(), new TreeSet<>(), 0);
+                group, member, known.epoch(), known.metadata().instance(), Optional.empty(), new TreeSet<>(), 0);
         return groups.ask(last).thenApply(_ -> {
             members.left(group, member);
             return gone(member, PAUSES);

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// @param assigned in that epoch
 /// @param held an upper bound of the partitions that the member holds: those it reported last, and all assigned since
 record ConsumerMember(
-        MemberMetadata terms, int epoch, NavigableSet<TopicPartition> assigned, NavigableSet<TopicPartition> held) {
+        MemberMetadata metadata, int epoch, NavigableSet<TopicPartition> assigned, NavigableSet<TopicPartition> held) {
 
     /// From the group's description: revoked partitions count as held until the member reports otherwise.
     static ConsumerMember of(GroupReply.MemberDescription member) {
@@ -41,8 +41,9 @@ record ConsumerMember(
         return inEpoch == epoch && reported.isPresent() ? union(reported.get(), assigned) : held;
     }
 
-    static ConsumerMember after(MemberMetadata terms, NavigableSet<TopicPartition> held, GroupReply.Membership answer) {
-        return new ConsumerMember(terms, answer.epoch(), answer.assigned(), union(held, answer.assigned()));
+    static ConsumerMember after(
+            MemberMetadata metadata, NavigableSet<TopicPartition> held, GroupReply.Membership answer) {
+        return new ConsumerMember(metadata, answer.epoch(), answer.assigned(), union(held, answer.assigned()));
     }
 
     private static NavigableSet<TopicPartition> union(

@@ -113,24 +113,24 @@ public final class DescribeGroupsHandler extends GroupHandler<DescribeGroupsRequ
     }
 
     private static DescribedGroupMember member(ClassicReply.MemberDescription member) {
-        var terms = member.terms();
+        var metadata = member.terms();
         return new DescribedGroupMember()
                 .setMemberId(member.member().value())
-                .setGroupInstanceId(terms.instance().map(InstanceId::value).orElse(null))
-                .setClientId(terms.clientId())
-                .setClientHost(terms.clientHost().isEmpty() ? "" : "/" + terms.clientHost())
+                .setGroupInstanceId(metadata.instance().map(InstanceId::value).orElse(null))
+                .setClientId(metadata.clientId())
+                .setClientHost(metadata.clientHost().isEmpty() ? "" : "/" + metadata.clientHost())
                 .setMemberMetadata(member.metadata().toArray())
                 .setMemberAssignment(member.assignment().toArray());
     }
 
     private static DescribedGroupMember member(GroupReply.MemberDescription member, MetadataImage image) {
-        var terms = member.terms();
-        var subscription = new Subscription(terms.subscription().topics());
+        var metadata = member.terms();
+        var subscription = new Subscription(metadata.subscription().topics());
         var assignment = new Assignment(named(member.current().assigned().keySet(), image));
         return new DescribedGroupMember()
                 .setMemberId(member.member().value())
-                .setGroupInstanceId(terms.instance().map(InstanceId::value).orElse(null))
-                .setClientId(terms.clientId())
+                .setGroupInstanceId(metadata.instance().map(InstanceId::value).orElse(null))
+                .setClientId(metadata.clientId())
                 .setMemberMetadata(Utils.toArray(ConsumerProtocol.serializeSubscription(subscription)))
                 .setMemberAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(assignment)));
     }

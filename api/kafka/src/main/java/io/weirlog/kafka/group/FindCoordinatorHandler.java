@@ -29,7 +29,7 @@ public final class FindCoordinatorHandler
         extends BrokerHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
     /// From this version on several may be asked for at once.
     private static final int BATCHES_SINCE = 4;
-    private static final int NOBODY = -1;
+    private static final int NO_BROKER = -1;
     private static final int TOPIC_SECONDS_MAX = 10;
     private static final String TOPIC_LATE = "the internal topic that stores it was not created in time";
 
@@ -61,7 +61,11 @@ public final class FindCoordinatorHandler
     }
 
     private static Coordinator failed(String key, short error) {
-        return new Coordinator().setKey(key).setNodeId(NOBODY).setPort(NOBODY).setErrorCode(error);
+        return new Coordinator()
+                .setKey(key)
+                .setNodeId(NO_BROKER)
+                .setPort(NO_BROKER)
+                .setErrorCode(error);
     }
 
     @Override
@@ -130,12 +134,12 @@ public final class FindCoordinatorHandler
                 "only consumer groups and transactional ids have coordinators: there are no share groups");
     }
 
-    /// @param nobody the error message if there is no coordinator
-    private Coordinator coordinator(String key, Optional<TopicPartition> partition, String nobody) {
+    /// @param unavailable the error message if there is no coordinator
+    private Coordinator coordinator(String key, Optional<TopicPartition> partition, String unavailable) {
         var leader = partition
                 .flatMap(topics.image()::partition)
                 .flatMap(PartitionImage::leader)
-                .orElseThrow(() -> Errors.COORDINATOR_NOT_AVAILABLE.exception(nobody));
+                .orElseThrow(() -> Errors.COORDINATOR_NOT_AVAILABLE.exception(unavailable));
         var endpoint = cluster.endpoint(leader)
                 .orElseThrow(() -> Errors.COORDINATOR_NOT_AVAILABLE.exception(
                         "broker " + leader + " coordinates it, and has no port for Kafka's clients"));

@@ -117,7 +117,7 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 .filter(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))
                 .map(topic -> ClusterView.id(topic.topicId()))
                 .toList();
-        // A consumer ends if it is told that its topic does not exist.
+        // A consumer fails if the response says that its topic does not exist.
         return topics.onceKnown(List.of(), ids).thenCompose(_ -> fetchKnown(wanted, request.requireStable(), version));
     }
 
@@ -145,8 +145,8 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 .filter(_ -> wanted.memberEpoch() >= 0)
                 .map(member -> new GroupRequest.MemberRef(new MemberId(member), wanted.memberEpoch()));
         var known = known(wanted);
-        // The group's coordinator takes neither none nor too many by name. It gives all then, and the answer has a
-        // choice.
+        // The coordinator accepts neither an empty nor a very long list of partitions. In these cases it is asked for
+        // all, and the response picks from them.
         var named = known.filter(some -> !some.isEmpty() && some.size() <= GroupConfig.OFFSETS_PER_REQUEST_MAX);
         var isAboutNothing = known.isPresent() && known.get().isEmpty();
         var request =
@@ -206,7 +206,7 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
     private OffsetFetchResponseTopics found(
             OffsetFetchRequestTopics wanted, Map<TopicPartition, CommittedOffset> offsets) {
         var topic = partitions.topic(wanted.topicId(), wanted.name());
-        // Whoever asks for a name without a topic is told that there is no offset.
+        // An unknown topic name is no error: the response just has no offset for it.
         var error = topic.unknown() == Errors.UNKNOWN_TOPIC_ID ? Errors.UNKNOWN_TOPIC_ID : Errors.NONE;
         return new OffsetFetchResponseTopics()
                 .setName(wanted.name())

@@ -142,7 +142,7 @@ final class Exchange {
                 version, client, frame, connection, new CompletableFuture<>(), new CompletableFuture<>());
     }
 
-    /// What all versions of the header begin with.
+    /// Reads the fields with which all versions of the header begin.
     private static RequestHeaderData beginning(ByteBuffer bytes) {
         var first = bytes.duplicate();
         return new RequestHeaderData()

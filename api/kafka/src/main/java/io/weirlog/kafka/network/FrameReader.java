@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The memory of a request is taken before its body is read, all of it or nothing: requests that hold a part of what
 /// they need could wait for each other.
-public final class FrameReader {
+final class FrameReader {
     private static final int LENGTH_BYTES = 4;
     private static final int FRAME_BYTES_MIN = 8;
     /// The longest tokens are much smaller.
@@ -55,16 +55,16 @@ public final class FrameReader {
 
     private long waitsSinceNanos;
 
-    /// What a client may send.
-    public enum Expected {
+    /// The kind of frame that a client may send.
+    enum Expected {
         REQUEST,
-        /// It has not logged in, though it must: nobody knows for whom the memory would be.
+        /// The client must still log in, so only small requests are accepted.
         REQUEST_BEFORE_LOGIN,
         /// A message of a login, without the header of a request.
         BARE_MESSAGE
     }
 
-    /// What there is to do next.
+    /// The result of looking for the next frame.
     sealed interface Next {
         record Whole(Frame frame) implements Next {}
 
@@ -87,7 +87,7 @@ public final class FrameReader {
         this.buffers = buffers;
     }
 
-    /// What the network is to read into; to be set before its first read, and not where a handler decrypts first.
+    /// Returns the allocator for reads from the network. Set it before the first read, and only without TLS.
     RecvByteBufAllocator memory(RecvByteBufAllocator usual) {
         return new FrameMemory(usual, () -> arrived.isEmpty() ? gathering : null);
     }

@@ -30,7 +30,7 @@ public final class PortMeters implements AutoCloseable {
     private final Counter sent;
     private final List<Meter> meters;
 
-    /// @param listener tells the ports of one broker apart
+    /// @param listener distinguishes the ports of one broker
     public PortMeters(HandlerRegistry apis, RequestMonitor requests, MeterRegistry registry, String listener) {
         this.registry = registry;
         apis.all()

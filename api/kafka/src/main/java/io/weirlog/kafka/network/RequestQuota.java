@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public final class RequestQuota {
     private RequestQuota() {}
 
-    /// What leads to a login is free: all who log in at the same time would share the account of nobody.
+    /// Requests before a login are free: all clients that log in at the same time would share the anonymous quota.
     ///
     /// @param requestBytes as they came
     /// @return how long the client has to wait
@@ -37,7 +37,7 @@ public final class RequestQuota {
             case FetchResponseData fetched
             when throttle.limits(client, QuotaKey.BYTES_READ_PER_SECOND) ->
                 throttle.charge(client, QuotaKey.BYTES_READ_PER_SECOND, recordBytes(fetched));
-            // They were charged when they were created, or refused. A client that is not told to wait would ask again
+            // They were charged when they were created, or refused. Without a throttle time a client would ask again
             // at once (KIP-599).
             case CreateTopicsResponseData _, CreatePartitionsResponseData _ ->
                 throttle.charge(client, QuotaKey.PARTITIONS_CREATED_PER_MINUTE, 0);

@@ -34,7 +34,7 @@ final class ResponseWriter implements Writable {
     /// @param parts buffers, file regions or chunked inputs, to be written one after the other
     /// @param bytes of all parts
     record Encoded(List<Object> parts, int bytes) {
-        /// For an answer that nobody takes.
+        /// Releases a response that will not be sent.
         void release() {
             ResponseWriter.release(parts);
         }

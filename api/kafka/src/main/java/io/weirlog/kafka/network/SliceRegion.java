@@ -46,7 +46,7 @@ final class SliceRegion extends AbstractReferenceCounted implements FileRegion {
         }
         var sent = slice.transferTo((int) position, target);
         if (sent == 0) {
-            // The target is full, or somebody has shortened the file: then this fails, and the connection ends. It
+            // The target is full, or the file has been shortened: then this fails, and the connection ends. It
             // would try for ever otherwise.
             slice.copyTo((int) position, ByteBuffer.allocate(1));
         }

@@ -36,7 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// Reads single partitions for one Fetch request.
-public final class PartitionFetcher {
+final class PartitionFetcher {
     /// A smaller slice is copied into the answer: one call to the system for the whole answer instead of three.
     private static final int COPIED_SLICE_BYTES_MAX = 16 * 1024;
     /// Slices beyond this many bytes of an answer stay in their files until the connection takes them.
@@ -44,20 +44,20 @@ public final class PartitionFetcher {
 
     private static final byte READ_COMMITTED = 1;
     private static final long UNKNOWN_OFFSET = -1;
-    /// From this version on, who is at the wrong broker is told of the right one.
+    /// From this version on, a client at the wrong broker learns the leader.
     private static final int LEADERS_SINCE = 12;
-    /// From this version on, also where that one is (KIP-951).
+    /// From this version on, it also learns the leader's address (KIP-951).
     private static final int ENDPOINTS_SINCE = 16;
 
     private final Sources sources;
     private final FetchRequestData request;
     private final IsolationLevel isolation;
     private final short version;
-    /// Those that the answer names. Partitions are answered on several threads.
+    /// The leaders that the response names. Partitions are answered on several threads.
     private final Map<BrokerId, ClusterView.Leader> leaders = new ConcurrentHashMap<>();
 
-    /// What partitions are read with.
-    public record Sources(
+    /// The lookups and the reader that all fetches share.
+    record Sources(
             PartitionLookup partitions, ClusterView cluster, PartitionReads reads, PreferredReplicas preferred) {}
 
     PartitionFetcher(Sources sources, FetchRequestData request, short version) {
@@ -214,7 +214,7 @@ public final class PartitionFetcher {
 
     private FetchedPartition refused(TopicPartition id, FetchPartition wanted, ReadRefusal refusal) {
         if (refusal instanceof ReadRefusal.Truncated(var epoch, var endOffset)) {
-            // Only who named an epoch hears this, and knows the field.
+            // Only a client that named an epoch gets this, and it knows the field.
             return atOnce(answer(wanted)
                     .setDivergingEpoch(
                             new EpochEndOffset().setEpoch(epoch.value()).setEndOffset(endOffset.value())));

@@ -49,7 +49,7 @@ public final class InitProducerIdHandler
                 .handle((id, failure) -> Reply.of(
                         failure == null
                                 ? new InitProducerIdResponseData().setProducerId(id)
-                                // One of the errors after which producers ask again, and nobody else.
+                                // Producers retry after this error.
                                 : new InitProducerIdResponseData()
                                         .setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())));
     }
