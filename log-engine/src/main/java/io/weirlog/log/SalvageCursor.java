@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// It never searches the bytes for a header, because a record's value may contain batches.
 final class SalvageCursor {
     private static final int LENGTHS_FOLLOWED_MAX = 1024;
+    /// Damaged batches in a row that still cost none of their sound neighbours.
+    private static final int NEIGHBOURS_MAX = 4;
     private static final int CRC_SEARCH_BYTES_MAX = 16 << 20;
 
     private final LogContext context;
@@ -134,7 +136,26 @@ final class SalvageCursor {
         if (hasGaps) {
             return successor >= batchEndOffset ? Verdict.SOUND : Verdict.OVERLAPS_NEXT;
         }
-        return successor == batchEndOffset ? Verdict.SOUND : Verdict.DAMAGED;
+        return isConfirmedFrom(batchEnd, batchEndOffset) && window.load(position, batchEnd - position)
+                ? Verdict.SOUND
+                : Verdict.DAMAGED;
+    }
+
+    /// Whether the batches from a position on begin at this offset. Their own base offsets may be damaged too.
+    private boolean isConfirmedFrom(int start, long startOffset) throws IOException {
+        var position = start;
+        var offset = startOffset;
+        for (var i = 0; i < NEIGHBOURS_MAX && position < end; i++) {
+            if (window.load(position, Long.BYTES) && window.batchAt(position).baseOffset() == offset) {
+                return true;
+            }
+            if (!loadIntact(position)) {
+                return false;
+            }
+            offset += window.batchAt(position).lastOffsetDelta() + 1L;
+            position += window.batchAt(position).sizeBytes();
+        }
+        return position == end && offset == endOffset;
     }
 
     /// Whether a whole batch with a valid CRC is at a position.
@@ -166,17 +187,22 @@ final class SalvageCursor {
 
     /// The position of a sound batch after a damaged one, or the end.
     private int resume(int damaged) throws IOException {
-        var found = byLengths(damaged);
+        var found = follow(damaged, LENGTHS_FOLLOWED_MAX, this::claimedBytes);
         if (found == end) {
-            found = byCrc(damaged);
+            found = follow(damaged, NEIGHBOURS_MAX, this::bytesByCrc);
         }
         return found == end ? byIndex(damaged) : found;
     }
 
-    private int byLengths(int damaged) throws IOException {
+    private interface Lengths {
+        /// The size of the damaged batch at a position; 0 if it is unknown.
+        int at(int position) throws IOException;
+    }
+
+    private int follow(int damaged, int batchesMax, Lengths lengths) throws IOException {
         var position = damaged;
-        for (var i = 0; i < LENGTHS_FOLLOWED_MAX; i++) {
-            var sizeBytes = claimedBytes(position);
+        for (var i = 0; i < batchesMax; i++) {
+            var sizeBytes = lengths.at(position);
             if (sizeBytes == 0) {
                 break;
             }
@@ -192,7 +218,13 @@ final class SalvageCursor {
         return end;
     }
 
-    private int byCrc(int damaged) throws IOException {
+    private int bytesByCrc(int damaged) throws IOException {
+        var found = endByCrc(damaged);
+        return found < end ? found - damaged : claimedBytes(damaged);
+    }
+
+    /// The position of the header before which a batch's CRC fits, or the end. One field of that header may be damaged.
+    private int endByCrc(int damaged) throws IOException {
         if (!window.load(damaged, BatchFormat.HEADER_BYTES)) {
             return end;
         }
@@ -204,14 +236,13 @@ final class SalvageCursor {
                 position++) {
             var header = window.batchAt(position);
             if (header.magic() == BatchFormat.MAGIC
-                    && header.baseOffset() > nextOffset
-                    && header.baseOffset() - nextOffset <= Integer.MAX_VALUE) {
+                    || (header.baseOffset() > nextOffset && header.baseOffset() - nextOffset <= Integer.MAX_VALUE)) {
                 if (!window.addTo(crc, summed, position)) {
                     break;
                 }
                 summed = position;
                 if (crc.getValue() == stored) {
-                    return judge(position, true) == Verdict.SOUND ? position : byLengths(position);
+                    return position;
                 }
             }
         }

@@ -113,7 +113,9 @@ final class SegmentScan {
             if (sizeBytes >= BatchFormat.HEADER_BYTES && sizeBytes <= bytesLeft) {
                 if (successor.baseOffset() >= batch.nextOffset()) {
                     return false;
-                } else if (successor.crcIsValid()) {
+                } else if (successor.crcIsValid()
+                        || (successor.magic() == BatchFormat.MAGIC && successor.baseOffset() > nextOffset)) {
+                    // A damaged successor counts too, if its offset is not what a torn write leaves.
                     return true;
                 }
             }

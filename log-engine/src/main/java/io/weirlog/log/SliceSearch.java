@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Offset;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -9,7 +10,7 @@ import java.util.Optional;
 /// Finds the bytes of one read in one segment, which the caller has retained.
 ///
 /// It validates the headers at both ends of the slice, because they decide which offsets the reader skips. The batches
-/// between them are not read here: whoever decodes them validates them.
+/// between them are read only if the slice spans leader epochs: whoever decodes them validates them.
 final class SliceSearch {
     private final LogView view;
     private final int index;
@@ -19,6 +20,10 @@ final class SliceSearch {
 
     /// A place between two batches.
     private record Stop(int position, long nextOffset) {}
+
+    private interface Walk {
+        HeaderCursor begin() throws IOException;
+    }
 
     SliceSearch(LogView view, int index, int maxBytes, long upTo) {
         this.view = view;
@@ -35,8 +40,10 @@ final class SliceSearch {
         var end = view.endPosition(index);
         var latest = view.latest();
         // Whoever keeps up need not look for it.
-        if (from == latest.baseOffset() && upTo == view.logEndOffset() && end - latest.position() <= maxBytes) {
-            validateLatest(latest);
+        if (from == latest.baseOffset()
+                && upTo == view.logEndOffset()
+                && end - latest.position() <= maxBytes
+                && validateLatest(latest) == end) {
             return Optional.of(slice(latest.position(), from, new Stop(end, upTo)));
         }
         var lookup = SegmentLookup.in(view, index);
@@ -49,9 +56,9 @@ final class SliceSearch {
             validateEpoch(headers.header(), headers.position());
             var start = headers.position();
             var wanted = (int) Math.min((long) start + maxBytes, end);
-            // The usual case of a reader that keeps up: everything that there is fits. The size of a completed segment
-            // may be that of a shortened file, so only its last batch says where it ends.
-            var stop = wanted == end && upTo == view.logEndOffset() && index == view.segmentCount() - 1
+            // The size of a completed segment may be that of a shortened file, so only its last batch says where it
+            // ends.
+            var stop = headers.endPosition() == end && upTo == view.logEndOffset() && index == view.segmentCount() - 1
                     ? new Stop(end, upTo)
                     : lastStop(lookup, headers, wanted);
             return Optional.of(slice(start, baseOffset, stop));
@@ -59,7 +66,9 @@ final class SliceSearch {
     }
 
     /// An idle partition's latest batch may have been on the disk for long.
-    private void validateLatest(LogView.Place latest) throws IOException {
+    ///
+    /// @return where the batch ends; the append may have written more batches
+    private long validateLatest(LogView.Place latest) throws IOException {
         var bytes = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
         segment.reader().read(latest.position(), bytes);
         var header = RecordBatch.at(bytes, 0);
@@ -70,6 +79,7 @@ final class SliceSearch {
                     "a batch begins at offset " + header.baseOffset() + ", expected " + latest.baseOffset());
         }
         validateEpoch(header, latest.position());
+        return (long) latest.position() + header.sizeBytes();
     }
 
     private void validateEpoch(RecordBatch header, int position) throws CorruptLogException {
@@ -112,15 +122,29 @@ final class SliceSearch {
     /// The last place after the batch at `first` that is neither beyond the wanted position nor beyond `upTo`; the
     /// end of that batch, if even this is beyond. The slice also ends before damage, which the next read reports.
     private Stop lastStop(SegmentLookup lookup, HeaderCursor first, int wanted) throws IOException {
+        var stop = stopIn(() -> lookup.walkNear(first.endPosition(), wanted, upTo), lookup, first, wanted);
+        var lastEpoch = view.epochs().epochAt(new Offset(stop.nextOffset() - 1));
+        // Readers see only that epochs rise. That reveals a wrong one only where both ends have the same.
+        return lastEpoch
+                        .filter(epoch -> epoch.value() != first.header().leaderEpoch())
+                        .isPresent()
+                ? stopIn(() -> lookup.walkAt(first.endPosition()), lookup, first, wanted)
+                : stop;
+    }
+
+    private Stop stopIn(Walk walk, SegmentLookup lookup, HeaderCursor first, int wanted) throws IOException {
         var stop = new Stop(first.endPosition(), first.header().nextOffset());
-        try (var headers = lookup.walkNear(stop.position(), wanted, upTo)) {
+        try (var headers = walk.begin()) {
             if (headers.startPosition() == stop.position()) {
                 headers.continueAt(stop.nextOffset());
             }
             while (headers.next()) {
                 var header = headers.header();
                 if (header.baseOffset() >= upTo || headers.endPosition() > wanted) {
-                    return new Stop(headers.position(), header.baseOffset());
+                    // A walk that begins here has not seen the slice's last batch.
+                    return stop.position() < headers.position()
+                            ? lastStop(lookup, first, headers.position())
+                            : new Stop(headers.position(), header.baseOffset());
                 }
                 validateEpoch(header, headers.position());
                 stop = new Stop(headers.endPosition(), header.nextOffset());

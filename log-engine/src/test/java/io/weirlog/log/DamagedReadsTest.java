@@ -1,23 +1,30 @@
 package io.weirlog.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.Compression;
+import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A log with a wrong bit in a segment gives the right answer or reports the damage.
@@ -193,6 +200,83 @@ class DamagedReadsTest {
             try (var slice = TestLogs.slice(log, Offset.ZERO, 1 << 20, log.logEndOffset())) {
                 assertTrue(slice.length() < BATCHES * BATCH_BYTES, "it has " + slice.length() + " bytes");
             }
+        }
+    }
+
+    /// A wrong epoch would make a reader's next request look truncated, and a follower would copy it.
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 6, 7, 100})
+    void noReaderAcceptsAWrongEpoch(int batchesMax) throws IOException {
+        try (var log = write(CONFIG, false)) {
+            var later = new LeaderEpoch(TestLogs.EPOCH.value() + 8);
+            log.beginEpoch(later);
+            var stored = ByteBuffer.wrap(disk.content(SEGMENT));
+            for (var i = 0; i < 3; i++) {
+                log.append(List.of(stored.slice(i * BATCH_BYTES, BATCH_BYTES)), later, 0);
+            }
+            var wrong = new ArrayList<String>();
+            for (var batch = 0; batch < BATCHES + 3; batch++) {
+                for (var bit = 0; bit < 5; bit++) {
+                    var flipped = 8L * (batch * BATCH_BYTES + BatchFormat.MAGIC_AT - 1) + bit;
+                    disk.flipBit(SEGMENT, flipped);
+                    for (var from : List.of(0, (BATCHES - 2) * RECORDS, BATCHES * RECORDS)) {
+                        acceptedWithWrongEpoch(log, from, batchesMax * BATCH_BYTES)
+                                .ifPresent(wrong::add);
+                    }
+                    disk.flipBit(SEGMENT, flipped);
+                }
+            }
+            assertNone(wrong);
+        }
+    }
+
+    private static Optional<String> acceptedWithWrongEpoch(PartitionLog log, int from, int bytesMax)
+            throws IOException {
+        try (var slice = TestLogs.slice(log, new Offset(from), bytesMax, log.logEndOffset())) {
+            var batches = new CheckedBatches(
+                    TestLogs.bytes(slice), from, slice.nextOffset().value());
+            while (batches.hasNext()) {
+                var batch = batches.next();
+                if (log.epochAt(new Offset(batch.baseOffset())).orElseThrow().value() != batch.leaderEpoch()) {
+                    return Optional.of(batch + " in a read from " + from);
+                }
+            }
+            return Optional.empty();
+        } catch (CorruptLogException | MalformedBatchException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// A compacted log has gaps, so the batch fits its predecessor, and its successor looks like a torn end.
+    @ParameterizedTest
+    @ValueSource(ints = {1, BATCHES - 1})
+    void recoveryCutsNoSyncedBatchesBehindAWrongBaseOffset(int batch) throws IOException {
+        var config = LogConfig.builder().compacted(true).build();
+        try (var log = write(config, false)) {
+            log.sync();
+            disk.flipBit(SEGMENT, 8L * (batch * BATCH_BYTES + BatchFormat.LENGTH_AT - 2) + 1);
+            var restarted = disk.recoverAs(LossMode.ALL_KEPT, 1);
+            var refusal = assertThrows(LogOpenException.class, () -> CrashRun.open(restarted, config));
+            assertInstanceOf(LogOpenFailure.CorruptMiddle.class, refusal.failure());
+        }
+    }
+
+    /// Another replica may be damaged exactly between the two.
+    @ParameterizedTest
+    @CsvSource({"1, 14, 3, 2", "1, 9, 2, 2", "1, 9, 2, 16", "1, 70, 2, 9"})
+    void twoDamagedBatchesCostNoOthers(int first, int firstByte, int second, int secondByte) throws IOException {
+        try (var log = write(LogConfig.builder().build(), true)) {
+            disk.flipBit(SEGMENT, 8L * (first * BATCH_BYTES + firstByte));
+            disk.flipBit(SEGMENT, 8L * (second * BATCH_BYTES + secondByte));
+            try (var verification = log.repair().verify(OffsetRange.of(0, Long.MAX_VALUE))) {
+                while (!verification.isDone()) {
+                    verification.step(1 << 20);
+                }
+            }
+            var marked = log.repair().damaged().stream()
+                    .mapToLong(range -> range.to().value() - range.from().value())
+                    .sum();
+            assertEquals(2 * RECORDS, marked);
         }
     }
 

@@ -32,6 +32,13 @@ public final class CheckedBatches {
             throw new MalformedBatchException(batch + " follows a batch of epoch " + leaderEpoch);
         }
         int end = rest.position() + batch.sizeBytes();
+        // A rise may be the damage, and only the successor shows that.
+        if (leaderEpoch != Integer.MIN_VALUE
+                && batch.leaderEpoch() > leaderEpoch
+                && rest.limit() - end >= BatchFormat.HEADER_BYTES
+                && RecordBatch.at(rest, end).leaderEpoch() < batch.leaderEpoch()) {
+            throw new MalformedBatchException(batch + " precedes a batch of an earlier epoch");
+        }
         boolean compares = order.followsGap(batch) && rest.limit() - end >= Long.BYTES;
         order.take(batch, compares ? rest.getLong(end) : Long.MAX_VALUE);
         leaderEpoch = batch.leaderEpoch();

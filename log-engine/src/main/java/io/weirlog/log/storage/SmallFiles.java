@@ -45,6 +45,10 @@ public final class SmallFiles {
     /// new (L7). A full disk may leave it without a copy.
     public static void replace(Storage storage, Path file, String content) throws IOException {
         var bytes = content.getBytes(UTF_8);
+        // The replacement overwrites the copy first, and may never end.
+        if (storage.exists(file) && storage.exists(temporary(file))) {
+            mend(storage, file, false);
+        }
         write(storage, temporary(file), ByteBuffer.wrap(bytes), true);
         storage.rename(temporary(file), file);
         try {
@@ -109,13 +113,17 @@ public final class SmallFiles {
     /// Restores a text file from its copy or the copy from the file, before damage hits the other one too. Only the
     /// file's writer may call this. A failure is logged, because [#readLines] does not depend on it.
     public static void mend(Storage storage, Path file) {
+        mend(storage, file, true);
+    }
+
+    private static void mend(Storage storage, Path file, boolean needsCopy) {
         try {
             var found = read(storage, file);
             var copied = copied(storage, file);
-            if (copied.isEmpty()) {
+            if (copied.isEmpty() && needsCopy) {
                 // First copies are not synced: after an upgrade, the start would wait for thousands of them.
                 write(storage, temporary(file), copyOf(found), storage.exists(temporary(file)));
-            } else if (!Arrays.equals(found, copied.get())) {
+            } else if (copied.isPresent() && !Arrays.equals(found, copied.get())) {
                 LOG.warn("{} is damaged, and is restored from {}", file, temporary(file));
                 // In place, because a replacement would overwrite the copy.
                 try (var out = storage.openForWrite(file)) {
