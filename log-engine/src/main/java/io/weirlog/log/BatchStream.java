@@ -16,7 +16,7 @@ final class BatchStream {
 
     private final LogView view;
     /// Outside the heap: the JDK would read there first, and copy.
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
+    private ByteBuffer buffer;
     private SegmentFile file;
     private Path path;
     /// Where in the file the buffer's first byte is.
@@ -30,6 +30,7 @@ final class BatchStream {
     /// It has no batches until [#start] is called.
     BatchStream(LogView view) throws IOException {
         this.view = view;
+        this.buffer = ByteBuffer.allocateDirect((int) Math.min(READ_BYTES, view.sizeBytes()));
         this.file = view.segment(0).reader();
         this.path = view.segment(0).file();
         this.order = new OffsetOrder(0, 0);

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 import io.weirlog.record.RecordBatch;
+import java.io.IOException;
 import java.util.OptionalLong;
 
 /// What logs once did, for the simulator's bug bank. Patched classes call it.
@@ -11,6 +12,11 @@ public final class OldLogBehaviour {
     /// R4: an epoch is noted from its first batch on that compaction has left.
     public static Offset startOfFirstBatch(RecordBatch first, long endBefore) {
         return new Offset(first.baseOffset());
+    }
+
+    /// L3: damage is reported as any other failure of the disk.
+    public static void failAsWrite(Object reports, DamagedLogException damage) throws IOException {
+        throw new IOException(damage.getMessage());
     }
 
     /// P5: a marker ends whatever its producer has open in the marker's epoch.

@@ -1,32 +1,108 @@
 package io.weirlog.log;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
-/// The directory of a closed log, for the simulator to damage. It does only damage that the next start must
+/// The directory of a log, for the simulator to read and damage. It does only damage that the next start must
 /// notice (docs/internals/formats.md): a start does not read older segments.
-public record StoredLog(FaultyStorage disk, Path directory, Random random) {
+public record StoredLog(FaultyStorage disk, Path directory) {
+
+    /// Whether this is a segment, or a file that becomes one or was one.
+    public static boolean holdsBatches(Path file) {
+        var name = String.valueOf(file.getFileName());
+        return name.contains(LogFileNames.LOG) || name.endsWith(".swap");
+    }
+
+    /// Whether this is a text file that has a copy, or that copy.
+    public static boolean isText(Path file) {
+        var name = original(file).getFileName().toString();
+        return !Character.isDigit(name.charAt(0))
+                && !name.equals(LogFileNames.SYNCED_OFFSET)
+                && !name.equals(LogFileNames.CLEAN_SHUTDOWN + ".deleted");
+    }
+
+    private static Path original(Path file) {
+        return Path.of(file.toString().replace(SmallFiles.TEMPORARY, ""));
+    }
+
+    /// Whether a text file and its copy are both sound.
+    public static boolean hasSoundCopy(FaultyStorage disk, Path either) throws IOException {
+        var file = original(either);
+        if (!disk.exists(file) || !disk.exists(SmallFiles.temporary(file))) {
+            return false;
+        }
+        var content = disk.content(file);
+        var crc = new CRC32C();
+        crc.update(content);
+        return new String(disk.content(SmallFiles.temporary(file)), ISO_8859_1)
+                .equals(new String(content, ISO_8859_1) + "#crc32c="
+                        + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n");
+    }
+
+    /// Whether this is a `synced-offset` of which one slot is damaged.
+    public static boolean hasLostSlot(FaultyStorage disk, Path file) throws IOException {
+        if (!file.endsWith(LogFileNames.SYNCED_OFFSET)) {
+            return false;
+        }
+        var slots = ByteBuffer.wrap(disk.content(file));
+        while (slots.remaining() >= 2 * Long.BYTES) {
+            var crc = new CRC32C();
+            crc.update(slots.slice(slots.position(), Long.BYTES));
+            slots.position(slots.position() + Long.BYTES);
+            if (slots.getInt() != (int) crc.getValue() || slots.getInt() != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// The segments that may have offsets in this range, ascending.
+    public List<Path> segments(long from, long upTo) throws IOException {
+        var names = disk.list(directory).stream()
+                .filter(name -> name.endsWith(LogFileNames.LOG))
+                .toList();
+        return IntStream.range(0, names.size())
+                .filter(i -> baseOf(names.get(i)) < upTo && (i == names.size() - 1 || baseOf(names.get(i + 1)) > from))
+                .mapToObj(i -> directory.resolve(names.get(i)))
+                .toList();
+    }
+
+    private static long baseOf(String segment) {
+        return Long.parseLong(segment, 0, segment.indexOf('.'), 10);
+    }
+
+    /// The next start takes damage from this offset on for a torn write.
+    public long recordedSyncedEnd() throws IOException {
+        var marker = CleanShutdownMarker.read(disk, directory);
+        return marker.isPresent() ? marker.get().offset() : syncedOffset();
+    }
+
     /// Damages an offset index or a time index.
     ///
     /// @return what it did; empty if there was no such file
-    public Optional<String> damageIndex() throws IOException {
-        return damageAny(random.nextBoolean() ? LogFileNames.OFFSET_INDEX : LogFileNames.TIME_INDEX);
+    public Optional<String> damageIndex(Random random) throws IOException {
+        return damageAny(random.nextBoolean() ? LogFileNames.OFFSET_INDEX : LogFileNames.TIME_INDEX, random);
     }
 
     /// See [#damageIndex].
-    public Optional<String> damageSnapshot() throws IOException {
-        return damageAny(LogFileNames.SNAPSHOT);
+    public Optional<String> damageSnapshot(Random random) throws IOException {
+        return damageAny(LogFileNames.SNAPSHOT, random);
     }
 
     /// See [#damageIndex].
-    public Optional<String> damageTransactionIndex() throws IOException {
+    public Optional<String> damageTransactionIndex(Random random) throws IOException {
         var bases = bases(LogFileNames.TRANSACTION_INDEX);
         if (bases.isEmpty()) {
             return Optional.empty();
@@ -35,10 +111,10 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
         var file = file(base, LogFileNames.TRANSACTION_INDEX);
         var isScanned = CleanShutdownMarker.read(disk, directory).isEmpty() && base >= firstScanned();
         if (isScanned || hasChecksum(base)) {
-            return Optional.of(damage(file));
+            return Optional.of(damage(file, random));
         }
         // An impossible entry: its first two bytes are the version.
-        return disk.sizeBytes(file) < Short.BYTES ? Optional.empty() : Optional.of(flip(file, Short.BYTES));
+        return disk.sizeBytes(file) < Short.BYTES ? Optional.empty() : Optional.of(flip(file, Short.BYTES, random));
     }
 
     private boolean hasChecksum(long baseOffset) throws IOException {
@@ -50,7 +126,7 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
     /// Damages synced batches at the end of the log (L3).
     ///
     /// @return what it did; empty if the next start would check no synced batch
-    public Optional<String> damageTail() throws IOException {
+    public Optional<String> damageTail(Random random) throws IOException {
         var bases = bases(LogFileNames.LOG);
         if (bases.isEmpty()) {
             return Optional.empty();
@@ -58,7 +134,7 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
         if (CleanShutdownMarker.read(disk, directory).isPresent()) {
             var last = file(bases.getLast(), LogFileNames.LOG);
             var sizeBytes = disk.sizeBytes(last);
-            return sizeBytes == 0 ? Optional.empty() : Optional.of(shorten(last, sizeBytes));
+            return sizeBytes == 0 ? Optional.empty() : Optional.of(shorten(last, sizeBytes, random));
         }
         var file = file(firstScanned(), LogFileNames.LOG);
         var syncedBytes = bytesBefore(file, firstScanned(), syncedOffset());
@@ -66,14 +142,15 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
             return Optional.empty();
         }
         // The checksum of a batch covers its last byte.
-        return Optional.of(random.nextBoolean() ? flipAt(file, syncedBytes - 1L) : shorten(file, syncedBytes));
+        return Optional.of(
+                random.nextBoolean() ? flipAt(file, syncedBytes - 1L, random) : shorten(file, syncedBytes, random));
     }
 
     /// Cuts the log in a batch before `end`, and removes all later segments. Half of the time the log's own notes of
     /// its end go too.
     ///
     /// @return what it did; empty if the log has no record before `end`
-    public Optional<String> shortenBefore(long end) throws IOException {
+    public Optional<String> shortenBefore(long end, Random random) throws IOException {
         var bases = bases(LogFileNames.LOG);
         var start = OffsetFile.LOG_START.read(disk, directory).orElse(0);
         var earlier = bases.stream().filter(base -> base < end).toList();
@@ -82,7 +159,7 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
         }
         long base = earlier.getLast();
         var file = file(base, LogFileNames.LOG);
-        var done = shorten(file, bytesBefore(file, base, end));
+        var done = shorten(file, bytesBefore(file, base, end), random);
         for (var later : bases.subList(earlier.size(), bases.size())) {
             for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {
                 disk.delete(file(later, suffix));
@@ -122,19 +199,19 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
         return position;
     }
 
-    private Optional<String> damageAny(String suffix) throws IOException {
+    private Optional<String> damageAny(String suffix, Random random) throws IOException {
         var bases = bases(suffix);
         return bases.isEmpty()
                 ? Optional.empty()
-                : Optional.of(damage(file(bases.get(random.nextInt(bases.size())), suffix)));
+                : Optional.of(damage(file(bases.get(random.nextInt(bases.size())), suffix), random));
     }
 
-    private String damage(Path file) throws IOException {
+    private String damage(Path file, Random random) throws IOException {
         var sizeBytes = disk.sizeBytes(file);
         if (sizeBytes == 0 || random.nextInt(3) == 0) {
             return lose(file);
         }
-        return random.nextBoolean() ? flip(file, sizeBytes) : shorten(file, sizeBytes);
+        return random.nextBoolean() ? flip(file, sizeBytes, random) : shorten(file, sizeBytes, random);
     }
 
     private String lose(Path file) throws IOException {
@@ -144,7 +221,7 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
     }
 
     /// Cuts the file at one of its first `bytes`.
-    private String shorten(Path file, long bytes) throws IOException {
+    private String shorten(Path file, long bytes, Random random) throws IOException {
         var kept = random.nextLong(Math.max(1, bytes));
         try (var out = disk.openForWrite(file)) {
             out.truncate(kept);
@@ -154,11 +231,11 @@ public record StoredLog(FaultyStorage disk, Path directory, Random random) {
     }
 
     /// Flips a bit in one of the first `bytes`.
-    private String flip(Path file, long bytes) throws IOException {
-        return flipAt(file, random.nextLong(bytes));
+    private String flip(Path file, long bytes, Random random) throws IOException {
+        return flipAt(file, random.nextLong(bytes), random);
     }
 
-    private String flipAt(Path file, long position) throws IOException {
+    private String flipAt(Path file, long position, Random random) throws IOException {
         disk.flipBit(file, position * Byte.SIZE + random.nextInt(Byte.SIZE));
         return file + " has a wrong bit in byte " + position;
     }

@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.Durability;
 import io.weirlog.replication.core.Bug;
+import io.weirlog.simulation.SimPlan.DiskFault;
 import io.weirlog.simulation.SimPlan.Fault;
 import io.weirlog.simulation.SimPlan.LastFault;
 import io.weirlog.simulation.SimPlan.Loss;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 final class BugPatches {
     private static final String LIVENESS = "io.weirlog.metadata.controller.BrokerLiveness";
     private static final String LATE_REPLICAS = "io.weirlog.metadata.controller.LateReplicas";
+    private static final String CHECKED_BATCHES = "io.weirlog.record.CheckedBatches";
     private static final String LEADER_ROLE = "io.weirlog.replication.partition.LeaderRole";
     private static final String FOLLOWER_ROLE = "io.weirlog.replication.partition.FollowerRole";
 
@@ -58,6 +60,8 @@ final class BugPatches {
             case LET_GO_WITHIN_EPOCH, SNAPSHOT_TAKES_NOTHING_AWAY, UNLIMITED_MOVES_STAND_STILL ->
                 plan.has(Fault.REASSIGN);
             case TOPICS_OF_OLD_INDEX -> plan.groups();
+            case DAMAGE_NOT_REPAIRED, DECODED_UNCHECKED, BASE_OFFSET_BELIEVED -> plan.has(DiskFault.BATCH_BITS);
+            case DAMAGE_FAILS_DIRECTORY -> plan.has(DiskFault.BATCH_BITS) || plan.has(DiskFault.READ_ERRORS);
             case SHORT_LOG_TRUSTED -> plan.loss().isPresent() && !plan.has(Loss.OLDER_DISK);
             case OLDER_DIRECTORY_TRUSTED -> plan.has(Loss.OLDER_DISK);
             case TRANSACTION_BEGINS_UNCONFIRMED,
@@ -119,6 +123,10 @@ final class BugPatches {
                 List.of(former("io.weirlog.server.partition.PartitionReads", "readLeader", "comingEnd", "watermark"));
             case DAMAGE_NOT_REPAIRED ->
                 List.of(new Patch.Skip("io.weirlog.replication.partition.RepairManager", "reported"));
+            case DAMAGE_FAILS_DIRECTORY ->
+                List.of(formerLog("io.weirlog.log.LogRetention", "ageStart", "report", "failAsWrite"));
+            case DECODED_UNCHECKED -> List.of(former(CHECKED_BATCHES, "next", "crcIsValid", "isTakenForSound"));
+            case BASE_OFFSET_BELIEVED -> List.of(former(CHECKED_BATCHES, "next", "take", "takeAnyOffset"));
             case LEADERSHIP_NOT_PROVED -> List.of(former(LEADER_ROLE, "confirm", "add", "confirmAtOnce"));
             case HUNG_LEADER_STAYS -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", false));
             case HUNG_REPLICA_REJOINS ->

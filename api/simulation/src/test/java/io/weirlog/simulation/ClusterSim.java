@@ -39,7 +39,9 @@ public final class ClusterSim {
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<TopicPartition> partitionIds = new ArrayList<>();
     private boolean calm;
+    private boolean atRest;
     private boolean anyWiped;
+    private boolean hadDiskFault;
     private long lastStartMicros;
 
     /// What a run shows.
@@ -65,8 +67,8 @@ public final class ClusterSim {
         this.faults = new SimFaults(this);
         this.losses = new SimLosses(this);
         this.damage = new SimDamage(this, seed);
-        this.hangs = new SimHangs(this, seed);
-        this.rot = new SimRot(this, seed);
+        this.hangs = new SimHangs(this);
+        this.rot = new SimRot(this);
         for (var i = 0; i < plan.partitions(); i++) {
             partitionIds.add(new TopicPartition(TOPIC, i));
         }
@@ -105,9 +107,23 @@ public final class ClusterSim {
         return calm;
     }
 
+    /// Whether logs may be damaged, so that the oracle has to read their files.
+    boolean mayHaveDamage() {
+        return plan.isAboutDisks() && !atRest;
+    }
+
     /// From now on all that is known of a partition may be gone with the disks of one node.
     void wiped() {
         anyWiped = true;
+    }
+
+    void diskFault(String kind) {
+        hadDiskFault = true;
+        world.count("disk fault: " + kind);
+    }
+
+    boolean hadDiskFault() {
+        return hadDiskFault;
     }
 
     void nodeStarted() {
@@ -151,17 +167,19 @@ public final class ClusterSim {
         transactions.start();
         committedReaders.start();
         losses.start();
-        world.after(2_000_000, faults::next);
+        world.after(plan.scaled(2_000_000), faults::next);
         damage.start();
         hangs.start();
+        rot.start();
         while (world.runNext(plan.calmMicros())) {}
+        rot.end();
         calm = true;
         world.say(() -> "calm");
         faults.end();
         hangs.end();
         var rest = new SimRest(this);
         rest.restartWhereDisksFailed();
-        while (world.runNext(plan.calmMicros() + 2_000_000)) {}
+        while (world.runNext(plan.calmMicros() + plan.scaled(2_000_000))) {}
         if (plan.lastFault() != SimPlan.LastFault.NONE) {
             new SimLastFault(this).endAllAndMissSome(plan.lastFault());
         }
@@ -173,6 +191,7 @@ public final class ClusterSim {
         transactions.stop();
         rest.awaitRest();
         rest.checkThatNothingGoesOn();
+        atRest = true;
         for (var id : partitionIds) {
             if (!isLeftWithoutReplicas(id)) {
                 oracle.end.checkEnd(id);
@@ -180,8 +199,8 @@ public final class ClusterSim {
         }
         transactions.checkEnd();
         hangs.checkAtRest(rest);
-        if (rot.play(rest)) {
-            partitionIds.forEach(oracle.end::checkEnd);
+        if (plan.isAboutDisks()) {
+            new SoundnessCheck(this).checkEnd();
         }
         return new Result(
                 world.events(),

@@ -4,6 +4,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.coordinator.group.LastTransaction;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.partition.PartitionView;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -43,6 +44,14 @@ public final class FormerBehaviour {
     public static Offset watermark(Object view) {
         return ((PartitionView.Leading) view).highWatermark();
     }
+
+    /// [io.weirlog.replication.core.Bug#DECODED_UNCHECKED]
+    public static boolean isTakenForSound(Object batch) {
+        return true;
+    }
+
+    /// [io.weirlog.replication.core.Bug#BASE_OFFSET_BELIEVED]
+    public static void takeAnyOffset(Object order, RecordBatch batch, long successorOffset) {}
 
     /// [io.weirlog.replication.core.Bug#LEADERSHIP_NOT_PROVED]
     public static boolean confirmAtOnce(Object requests, long deadlineNanos, CompletableFuture<Boolean> answer) {

@@ -3,9 +3,11 @@ package io.weirlog.simulation;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
+import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
+import io.weirlog.server.grpc.consume.ReadPort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -66,9 +68,21 @@ final class LogContent {
         }
     }
 
-    /// The records of a log, by offset.
-    static void forEach(PartitionLog log, long from, long upTo, Visitor visitor) throws IOException {
-        forEachBatch(log, from, upTo, batch -> visit(batch, from, upTo, visitor));
+    /// Visits the batches of a read up to a damaged one, as a client does. Brokers send them unchecked.
+    static void forEachSound(SimLife life, ReadPort.Answer.Batches read, Consumer<RecordBatch> visitor) {
+        var batches = new CheckedBatches(read.bytes(), read.baseOffset(), read.nextOffset());
+        try {
+            while (batches.hasNext()) {
+                visitor.accept(batches.next());
+            }
+        } catch (MalformedBatchException e) {
+            refused(life, e);
+        }
+    }
+
+    static void refused(SimLife life, MalformedBatchException damage) {
+        ClusterOracle.check(life.maySendDamage(), "consumer: a batch cannot be read: %s", damage);
+        life.world().count("reader refuses a damaged batch");
     }
 
     /// The records of a batch from one offset up to another. Their times are their numbers.

@@ -8,8 +8,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -197,19 +195,9 @@ final class ReplicaOracle {
     }
 
     static void forEach(Copy copy, PartitionLog log, long from, long upTo, LogContent.Visitor visitor) {
-        if (copy.life().mayBeDamaged()) {
-            return;
-        }
-        var faults = copy.life().disk().faults();
-        faults.spare(true);
-        try {
-            var start = Math.max(from, log.logStartOffset().value());
-            LogContent.forEach(log, start, Math.min(upTo, log.logEndOffset().value()), visitor);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            faults.spare(false);
-        }
+        var start = Math.max(from, log.logStartOffset().value());
+        var end = Math.min(upTo, log.logEndOffset().value());
+        copy.life().forEachBatch(log, start, end, batch -> LogContent.visit(batch, start, end, visitor));
     }
 
     /// R2 for one replica that is to hold everything committed.

@@ -8,7 +8,6 @@ import io.weirlog.wire.Framed;
 import io.weirlog.wire.Payload;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +27,7 @@ final class SimCall extends ServerCallStreamObserver<Framed<ConsumeResponse>> {
     private long lastBackMicros;
     private int underWay;
     private boolean over;
+    private boolean isBroken;
 
     /// The client's end.
     interface Client {
@@ -74,8 +74,20 @@ final class SimCall extends ServerCallStreamObserver<Framed<ConsumeResponse>> {
 
     @Override
     public void onNext(Framed<ConsumeResponse> message) {
+        if (isBroken) {
+            return;
+        }
+        Framed<ConsumeResponse> copy;
+        try {
+            copy = copy(message);
+        } catch (IOException e) {
+            // The transport can answer a read error only by ending the call.
+            isBroken = true;
+            onCompleted();
+            life.after(0, onCancel);
+            return;
+        }
         underWay++;
-        var copy = copy(message);
         deliver(() -> {
             underWay--;
             client.received(copy);
@@ -95,16 +107,12 @@ final class SimCall extends ServerCallStreamObserver<Framed<ConsumeResponse>> {
     }
 
     /// The broker gives the payload back when it has sent it.
-    private static Framed<ConsumeResponse> copy(Framed<ConsumeResponse> message) {
+    private static Framed<ConsumeResponse> copy(Framed<ConsumeResponse> message) throws IOException {
         if (message.payload().isEmpty()) {
             return Framed.of(message.message());
         }
         var bytes = new ByteArrayOutputStream(message.payload().length());
-        try {
-            message.payload().writeTo(bytes);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        message.payload().writeTo(bytes);
         return Framed.of(message.message(), Payload.of(ByteBuffer.wrap(bytes.toByteArray())));
     }
 

@@ -1,7 +1,6 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.server.grpc.consume.ReadPort;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.v1.ErrorReason;
@@ -69,6 +68,7 @@ final class SimCommittedReaders {
         private void read(SimLife life) {
             switch (life.reads()
                     .read(ClusterSim.TOPIC_NAME, id, position, lastEpoch, true, IsolationLevel.READ_COMMITTED)) {
+                case ReadPort.Answer.Broken() -> {}
                 case ReadPort.Answer.Batches batches -> {
                     if (life.isAlive()) {
                         take(life, batches);
@@ -81,9 +81,7 @@ final class SimCommittedReaders {
 
         private void take(SimLife life, ReadPort.Answer.Batches batches) {
             cluster.oracle.replicas.look(life);
-            var bytes = batches.bytes();
-            while (bytes.hasRemaining()) {
-                var batch = RecordBatch.of(bytes);
+            LogContent.forEachSound(life, batches, batch -> {
                 if (!batch.isControl() && !batches.aborted().has(batch)) {
                     LogContent.visit(batch, position, Long.MAX_VALUE, (offset, entry) -> {
                         cluster.oracle.readers.passedCommitted(id, position, offset);
@@ -104,8 +102,7 @@ final class SimCommittedReaders {
                     position = batch.nextOffset();
                 }
                 lastEpoch = OptionalInt.of(batch.leaderEpoch());
-                bytes.position(bytes.position() + batch.sizeBytes());
-            }
+            });
         }
 
         private void refused(Problem problem) {

@@ -12,6 +12,7 @@ import io.weirlog.wire.Framed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +164,8 @@ final class SimConsumers {
                     cluster.oracle.readers.consumed(id, record.offset(), entry);
                 });
             } catch (MalformedBatchException e) {
-                throw new ClusterOracle.Violation("consumer: a batch cannot be read: " + e.getMessage());
+                LogContent.refused(Objects.requireNonNull(call).life(), e);
+                disconnect();
             }
         }
 

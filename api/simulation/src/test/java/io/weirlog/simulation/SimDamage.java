@@ -41,7 +41,8 @@ final class SimDamage {
         this.random = world.random("damage");
         this.isOn = seed >= FIRST_SEED
                 && random.nextInt(3) == 0
-                && cluster.plan.loss().isEmpty();
+                && cluster.plan.loss().isEmpty()
+                && !cluster.plan.isAboutDisks();
     }
 
     /// Stops a broker now and then, also in runs whose other faults stop none.
@@ -92,20 +93,20 @@ final class SimDamage {
     }
 
     private void damage(Replica replica) throws IOException {
-        var log = new StoredLog(replica.node().disk(), replica.directory(), random);
+        var log = new StoredLog(replica.node().disk(), replica.directory());
         if (random.nextBoolean()) {
-            note("index", replica, log.damageIndex());
+            note("index", replica, log.damageIndex(random));
         }
         if (random.nextBoolean()) {
-            note("transaction index", replica, log.damageTransactionIndex());
+            note("transaction index", replica, log.damageTransactionIndex(random));
         }
         if (random.nextBoolean()) {
-            note("snapshot of producers", replica, log.damageSnapshot());
+            note("snapshot of producers", replica, log.damageSnapshot(random));
         }
         if (random.nextInt(6) == 0
                 && backups.stream().noneMatch(backup -> backup.replica().id().equals(replica.id()))) {
             var backup = backUp(replica);
-            var done = log.damageTail();
+            var done = log.damageTail(random);
             done.ifPresent(_ -> backups.add(backup));
             note("end of a log", replica, done);
         }

@@ -43,7 +43,8 @@ final class SimFaults {
     }
 
     long downMicros() {
-        return random.nextInt(3) == 0 ? 50_000 + random.nextInt(200_000) : 200_000 + random.nextInt(4_000_000);
+        return cluster.plan.scaled(
+                random.nextInt(3) == 0 ? 50_000 + random.nextInt(200_000) : 200_000 + random.nextInt(4_000_000));
     }
 
     void next() {
@@ -61,7 +62,7 @@ final class SimFaults {
     }
 
     private void strike(Fault kind, SimNode node) {
-        var micros = 100_000L + random.nextInt(3_000_000);
+        var micros = cluster.plan.scaled(100_000L + random.nextInt(3_000_000));
         switch (kind) {
             case KILL -> node.kill();
             case LOSSY_CRASH -> node.crash();

@@ -11,9 +11,6 @@ import java.util.Random;
 /// Lets disks hang: among the other faults, where the oracle checks safety, and in the cluster at rest, where the
 /// outcome is certain.
 final class SimHangs {
-    /// Hangs add events, which changes a run. So only seeds from here on that end in 9 have them; the seeds that
-    /// were recorded without hangs are not among these.
-    private static final long FIRST_SEED = 500;
 
     /// The timeout, and ample time for the controller and the metadata.
     private static final long SETTLE_MICROS = 1000 * SimDisk.TIMEOUT_MILLIS + 1_500_000;
@@ -23,15 +20,11 @@ final class SimHangs {
     private final Random random;
     private final boolean isOn;
 
-    SimHangs(ClusterSim cluster, long seed) {
+    SimHangs(ClusterSim cluster) {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("hangs");
-        this.isOn = areIn(seed);
-    }
-
-    static boolean areIn(long seed) {
-        return seed >= FIRST_SEED && seed % 10 == 9;
+        this.isOn = cluster.plan.has(SimPlan.DiskFault.HANGS);
     }
 
     boolean isOn() {
@@ -42,7 +35,7 @@ final class SimHangs {
         if (!isOn) {
             return;
         }
-        world.after(1_000_000 + random.nextInt(4_000_000), () -> {
+        world.after(cluster.plan.scaled(1_000_000 + random.nextInt(4_000_000)), () -> {
             if (cluster.isCalm()) {
                 return;
             }
@@ -52,7 +45,7 @@ final class SimHangs {
                     : List.of(cluster.node(1 + random.nextInt(cluster.plan.nodes())));
             for (var node : nodes) {
                 hang(node, anyHang());
-                world.after(200_000 + random.nextInt(4_000_000), () -> answer(node));
+                world.after(cluster.plan.scaled(200_000 + random.nextInt(4_000_000)), () -> answer(node));
             }
         });
     }
@@ -63,7 +56,7 @@ final class SimHangs {
 
     private void hang(SimNode node, SimDisk.Hang hang) {
         node.life().ifPresent(life -> {
-            world.count("disk hangs: " + hang.name());
+            cluster.diskFault("hang of " + hang.name());
             world.note("hang", node.number(), hang.name().hashCode(), 0);
             world.say(() -> "the disk of " + node + " hangs: " + hang);
             life.hangs().hang(hang);
@@ -85,7 +78,9 @@ final class SimHangs {
     /// For a cluster at rest, which it leaves at rest.
     void checkAtRest(SimRest rest) {
         var id = cluster.partitionIds().getFirst();
-        if (!isOn || cluster.latestPartition(id).inSyncReplicas().size() < 2) {
+        if (!isOn
+                || cluster.plan.isAboutDisks()
+                || cluster.latestPartition(id).inSyncReplicas().size() < 2) {
             return;
         }
         // Disks that were late among the faults may still count as slow.

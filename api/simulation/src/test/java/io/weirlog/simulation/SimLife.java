@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.metadata.MetadataClient;
@@ -12,9 +13,11 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.scrub.ScrubConfig;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.group.CoordinatorPort;
@@ -25,6 +28,7 @@ import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
 import io.weirlog.server.transaction.TransactionPort;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -35,6 +39,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 final class SimLife {
     private static final long TICK_MICROS = 50_000;
+    private static final ScrubConfig SCRUBS = new ScrubConfig(OptionalLong.of(16 << 20), Duration.ofSeconds(1));
 
     /// Ends whatever a life was doing when it ended.
     static final class Over extends Error {
@@ -169,8 +175,22 @@ final class SimLife {
         return !over && !disk.faults().hasCrashed();
     }
 
-    boolean mayBeDamaged() {
-        return cluster.rot.isActive();
+    /// Visits the batches of one of its logs for the oracle, without the flips of its disk.
+    void forEachBatch(PartitionLog log, long from, long upTo, Consumer<RecordBatch> visitor) {
+        try (var _ = disk.faults().spared()) {
+            if (cluster.mayHaveDamage()) {
+                cluster.rot.flips.forEach(node, log, from, upTo, visitor);
+            } else {
+                LogContent.forEachBatch(log, from, upTo, visitor);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Whether a reader may get a damaged batch from it, and has to refuse it.
+    boolean maySendDamage() {
+        return cluster.rot.flips.haveHit(node);
     }
 
     /// Whether other nodes reach it.
@@ -233,7 +253,8 @@ final class SimLife {
     void start() {
         var clock = clock();
         here(() -> {
-            try {
+            // A data directory that a start cannot read is a failed disk, which needs an operator.
+            try (var _ = cluster.plan.isAboutDisks() ? disk.faults().spared() : null) {
                 partitions = new ReplicaManager(
                         id(),
                         disk,
@@ -248,9 +269,14 @@ final class SimLife {
             var _ = partitions
                     .failure()
                     .thenAccept(cause -> after(1_000, () -> {
+                        ClusterOracle.check(
+                                !cluster.plan.isAboutDisks(), "L3: %s stops because of its disks: %s", this, cause);
                         world().count("node stopped because of its disks");
                         node.crash();
                     }));
+            if (cluster.plan.isAboutDisks()) {
+                partitions.scrubber().start(SCRUBS);
+            }
             broker = new BrokerMetadataPublisher(id(), partitions, new TopicSettings(Duration.ofDays(1)));
             if (cluster.hangs.isOn()) {
                 hangs.watch(broker, node.folders());
@@ -305,7 +331,7 @@ final class SimLife {
                 Optional.of(partitions().pageCacheId(node.bootId())),
                 MetadataGenerations.found(partitions().generations(), directoryIds()),
                 // Other runs register as version 0.2.0 does, so late registrations that succeed stay covered.
-                cluster.plan.loss().isPresent() ? OptionalLong.of(feed.image().index()) : OptionalLong.empty());
+                cluster.plan.hasGenerations() ? OptionalLong.of(feed.image().index()) : OptionalLong.empty());
         var _ = client().propose(command).whenComplete((reply, failure) -> {
             if (reply instanceof MetadataReply.BrokerRegistered(var registered, var index)) {
                 registered(registered, index);
@@ -328,7 +354,7 @@ final class SimLife {
         world().say(() -> "n" + number() + " is registered in epoch " + registered);
         isrController.registered(registered);
         // Their commands would change the runs of recorded seeds.
-        if (cluster.plan.loss().isPresent()) {
+        if (cluster.plan.hasGenerations()) {
             partitions()
                     .generations()
                     .begin(new MetadataGenerations(id(), registered, directoryIds(), client(), feed::image));

@@ -3,7 +3,6 @@ package io.weirlog.simulation;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.PartitionLog;
 import io.weirlog.log.StoredLog;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
@@ -35,6 +34,7 @@ final class SimLosses {
     private final SimWorld world;
     private final Random random;
     private final List<Harmed> harmed = new ArrayList<>();
+    private Optional<SimNode> victim = Optional.empty();
 
     /// A snapshot of a running broker's disks.
     private record Copy(SimNode node, List<UUID> directories, FaultyStorage disk, List<Replica> replicas) {}
@@ -52,16 +52,26 @@ final class SimLosses {
     }
 
     void start() {
-        cluster.plan.loss().ifPresent(kind -> world.after(1_000_000 + random.nextInt(3_000_000), () -> copy(kind)));
+        cluster.plan
+                .loss()
+                .ifPresent(kind -> world.after(scaled(1_000_000 + random.nextInt(3_000_000)), () -> copy(kind)));
+    }
+
+    private long scaled(long micros) {
+        return cluster.plan.scaled(micros);
+    }
+
+    boolean haveHit(SimNode node) {
+        return victim.filter(node::equals).isPresent();
     }
 
     /// Repeats until a loss has happened, or the faults end.
     private void copy(Loss kind) {
         var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
         var copy = new Copy(node, node.directories(), snapshot(node), replicasOn(node));
-        world.after(copy.replicas().isEmpty() ? 100_000 : 1_200_000 + random.nextInt(1_500_000), () -> {
+        world.after(copy.replicas().isEmpty() ? 100_000 : scaled(1_200_000 + random.nextInt(1_500_000)), () -> {
             try {
-                if (world.nowMicros() + AWAY_MICROS_MAX < cluster.plan.calmMicros() && !strike(kind, copy)) {
+                if (world.nowMicros() + scaled(AWAY_MICROS_MAX) < cluster.plan.calmMicros() && !strike(kind, copy)) {
                     copy(kind);
                 }
             } catch (IOException e) {
@@ -80,7 +90,7 @@ final class SimLosses {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
                 view(node, id)
-                        .flatMap(SimLosses::log)
+                        .flatMap(SimReplica::logOf)
                         .ifPresent(log -> node.folders().stream()
                                 .filter(log.directory()::startsWith)
                                 .forEach(folder ->
@@ -94,26 +104,20 @@ final class SimLosses {
         return node.life().flatMap(life -> life.view(id));
     }
 
-    private static Optional<PartitionLog> log(PartitionView view) {
-        return switch (view) {
-            case PartitionView.Leading leading -> Optional.of(leading.log());
-            case PartitionView.Following following -> Optional.of(following.log());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
-        };
-    }
-
     /// @return whether something was lost
     private boolean strike(Loss kind, Copy copy) throws IOException {
         var node = copy.node();
         if (!node.isRunning()
                 || copy.replicas().isEmpty()
-                || !node.directories().equals(copy.directories())) {
+                || !node.directories().equals(copy.directories())
+                || !cluster.rot.flips.canDoWithout(node)) {
             return false;
         }
         end(node);
         var done = kind == Loss.OLDER_DISK ? putDiskBack(copy) : harmReplica(kind, copy);
         done.ifPresent(what -> {
-            world.count("lost: " + kind);
+            victim = Optional.of(node);
+            cluster.diskFault("lost: " + kind);
             world.note(what, node.number(), 0, 0);
             world.say(() -> "loss on " + node + ": " + what);
             if (random.nextBoolean()) {
@@ -183,8 +187,13 @@ final class SimLosses {
             remove(disk, replica);
             done = Optional.of(directory + " is gone");
         } else if (kind == Loss.SHORT_SEGMENT) {
-            done = new StoredLog(disk, directory, random)
-                    .shortenBefore(saved.get().value());
+            var isSound = cluster.rot
+                    .flips
+                    .leftIn(new SimReplica(cluster, copy.node(), replica.id(), String.valueOf(directory.getFileName())))
+                    .isEmpty();
+            done = !isSound
+                    ? done
+                    : new StoredLog(disk, directory).shortenBefore(saved.get().value(), random);
         } else if (replica.end().isBefore(saved.get())) {
             replace(disk, replica, copy.disk());
             done = Optional.of(directory + " is back at offset " + replica.end());
@@ -229,6 +238,10 @@ final class SimLosses {
                 .filter(each ->
                         view(node, each.replica().id()).orElse(null) instanceof PartitionView.Failed(var message)
                                 && message.contains("damaged"));
+    }
+
+    boolean needsRemedy(SimNode node) {
+        return outOfService(node).anyMatch(this::isLastComplete);
     }
 
     /// What an operator does once this running broker is stopped. The last complete replica stays out of service, so

@@ -201,6 +201,7 @@ final class SimNode {
         metadataPosition = random.nextInt(metadataPosition + 1);
         lives++;
         cluster.nodeStarted();
+        cluster.rot.beforeStart(this);
         world.note("start", number, lives, 0);
         world.say(() -> "n" + number + " starts its life " + lives);
         var begun = new SimLife(cluster, this, disk, lives, metadataPosition);

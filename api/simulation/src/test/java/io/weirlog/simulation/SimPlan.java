@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 
 /// What a seed chooses: the cluster, and which faults come how often (a swarm: each run has some kinds only, so
 /// that none hides another).
@@ -27,7 +28,34 @@ record SimPlan(
         int appendEveryMicros,
         int inFlightMax,
         boolean transactions,
-        Optional<Loss> loss) {
+        Optional<Loss> loss,
+        Set<DiskFault> diskFaults,
+        boolean isAboutDisks) {
+
+    /// From here on each seed has disk faults. These runs are shorter than the others, and their faults denser.
+    static final long FIRST_DISK_SEED = 10_000_000;
+
+    /// Hangs add events, which changes a run. So only seeds from here on that end in 9 have them; the seeds that
+    /// were recorded without hangs are not among these.
+    private static final long FIRST_HANG_SEED = 500;
+
+    private static final Set<Fault> POWER_FAILURES = EnumSet.of(
+            Fault.LOSSY_CRASH,
+            Fault.LOSSY_CRASH_OF_ALL,
+            Fault.CRASH_IN_OPERATION,
+            Fault.SLOW_DISK,
+            Fault.CRASH_AND_CUT);
+
+    enum DiskFault {
+        BATCH_BITS,
+        /// In indexes, snapshots, checkpoints and text files.
+        OTHER_BITS,
+        READ_ERRORS,
+        HANGS,
+        /// One of [Loss].
+        LOSS
+    }
+
     enum Fault {
         /// The process dies; what the kernel has stays.
         KILL,
@@ -101,16 +129,10 @@ record SimPlan(
         }
     }
 
-    private static SimPlan of(Random random, Optional<Loss> loss) {
+    private static SimPlan of(Random random, Optional<Loss> loss, Set<DiskFault> diskFaults) {
         var nodes = 3 + random.nextInt(3);
         var replicas = Math.min(nodes, 2 + random.nextInt(nodes == 3 ? 2 : 3));
-        var faults = EnumSet.noneOf(Fault.class);
-        var density = 2 + random.nextInt(4);
-        for (var fault : Fault.values()) {
-            if (random.nextInt(density) == 0) {
-                faults.add(fault);
-            }
-        }
+        var faults = someOf(Fault.class, random, 2 + random.nextInt(4));
         var compacted = random.nextInt(4) == 0;
         var durability = random.nextInt(5) < 2 ? Durability.FSYNC : Durability.PAGE_CACHE;
         // Groups whose records may get lost have nothing to promise.
@@ -137,12 +159,83 @@ record SimPlan(
                 20_000 + random.nextInt(200_000),
                 random.nextInt(4) == 0 ? 2 + random.nextInt(4) : 1,
                 random.nextInt(4) == 0,
-                loss);
+                loss,
+                diskFaults,
+                false);
+    }
+
+    /// These runs have no unclean election, which may give up the only good copy.
+    private static SimPlan aboutDisks(Random random) {
+        var diskFaults = someOf(DiskFault.class, random, 2);
+        if (diskFaults.isEmpty()) {
+            diskFaults.add(DiskFault.BATCH_BITS);
+        }
+        var loss = Optional.of(Loss.values()[random.nextInt(Loss.values().length)])
+                .filter(_ -> diskFaults.contains(DiskFault.LOSS));
+        var durability = random.nextInt(3) > 0 ? Durability.FSYNC : Durability.PAGE_CACHE;
+        var faults = someOf(Fault.class, random, 3 + random.nextInt(6));
+        // A wipe or a power failure could take the only good copy, and a failed write needs an operator.
+        faults.removeAll(EnumSet.of(Fault.WIPE, Fault.FAILING_DISK));
+        if (durability == Durability.PAGE_CACHE) {
+            faults.removeAll(POWER_FAILURES);
+        }
+        return new SimPlan(
+                random.nextInt(6) == 0 ? 4 : 3,
+                random.nextInt(5) == 0 ? 2 : 1,
+                2 + random.nextInt(2),
+                1 + random.nextInt(2),
+                durability,
+                false,
+                random.nextInt(4) == 0,
+                LastFault.NONE,
+                random.nextInt(6) == 0 && durability == Durability.FSYNC && !loss.equals(Optional.of(Loss.OLDER_DISK)),
+                faults,
+                200_000L + random.nextInt(1_000_000),
+                (loss.isPresent() ? 3_000_000L : 2_000_000L) + random.nextInt(1_500_000),
+                400 + random.nextInt(400),
+                300 + random.nextInt(700),
+                200 + random.nextInt(3000),
+                40_000 + random.nextInt(200_000),
+                random.nextInt(4) == 0 ? 2 + random.nextInt(4) : 1,
+                random.nextInt(10) == 0,
+                loss,
+                diskFaults,
+                true);
+    }
+
+    /// Chooses each value with a chance of one in `density`.
+    private static <T extends Enum<T>> Set<T> someOf(Class<T> type, Random random, int density) {
+        var chosen = EnumSet.noneOf(type);
+        for (var value : type.getEnumConstants()) {
+            if (random.nextInt(density) == 0) {
+                chosen.add(value);
+            }
+        }
+        return chosen;
     }
 
     /// What a seed has chosen.
     static SimPlan of(long seed) {
-        return of(new SimWorld(seed, Optional.empty()).random("plan"), Loss.of(seed));
+        if (seed >= FIRST_DISK_SEED) {
+            // The first numbers of neighbouring seeds are related.
+            return aboutDisks(new Random(new SplittableRandom(seed).nextLong()));
+        }
+        var random = new SimWorld(seed, Optional.empty()).random("plan");
+        return of(
+                random, Loss.of(seed), seed >= FIRST_HANG_SEED && seed % 10 == 9 ? Set.of(DiskFault.HANGS) : Set.of());
+    }
+
+    /// Shortens a duration of the general runs to the pace of this one.
+    long scaled(long micros) {
+        return isAboutDisks ? micros / 3 : micros;
+    }
+
+    boolean hasGenerations() {
+        return loss.isPresent() || isAboutDisks;
+    }
+
+    boolean has(DiskFault fault) {
+        return diskFaults.contains(fault);
     }
 
     boolean has(Fault fault) {

@@ -7,7 +7,6 @@ import io.weirlog.server.grpc.consume.ReadPort;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -84,10 +83,11 @@ final class SimReaders {
         private void read(SimLife life) {
             switch (life.reads()
                     .read(ClusterSim.TOPIC_NAME, id, position, lastEpoch, true, IsolationLevel.READ_UNCOMMITTED)) {
-                case ReadPort.Answer.Batches(var bytes, var _, var end, var _) -> {
+                case ReadPort.Answer.Broken() -> {}
+                case ReadPort.Answer.Batches batches -> {
                     if (life.isAlive()) {
-                        take(life, bytes);
-                        if (position >= end) {
+                        LogContent.forEachSound(life, batches, batch -> take(life, batch));
+                        if (position >= batches.highWatermark()) {
                             world.count("reader at the end");
                         }
                     }
@@ -109,21 +109,17 @@ final class SimReaders {
             }
         }
 
-        private void take(SimLife life, ByteBuffer bytes) {
-            while (bytes.hasRemaining()) {
-                var batch = RecordBatch.of(bytes);
-                LogContent.visit(batch, position, Long.MAX_VALUE, (offset, entry) -> {
-                    if (offset > position && !cluster.plan.compacted()) {
-                        cluster.oracle.readers.skipped(id, position, offset);
-                    }
-                    cluster.oracle.readers.consumed(life, id, offset, entry);
-                    position = offset + 1;
-                });
-                // What compaction took away counts as read.
-                position = Math.max(position, batch.nextOffset());
-                lastEpoch = OptionalInt.of(batch.leaderEpoch());
-                bytes.position(bytes.position() + batch.sizeBytes());
-            }
+        private void take(SimLife life, RecordBatch batch) {
+            LogContent.visit(batch, position, Long.MAX_VALUE, (offset, entry) -> {
+                if (offset > position && !cluster.plan.compacted()) {
+                    cluster.oracle.readers.skipped(id, position, offset);
+                }
+                cluster.oracle.readers.consumed(life, id, offset, entry);
+                position = offset + 1;
+            });
+            // What compaction took away counts as read.
+            position = Math.max(position, batch.nextOffset());
+            lastEpoch = OptionalInt.of(batch.leaderEpoch());
         }
 
         private void refused(SimLife life, Problem problem) {

@@ -5,6 +5,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.partition.PartitionView;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Brings the cluster to rest once the faults are over, and checks that it stays at rest.
 final class SimRest {
@@ -30,25 +31,33 @@ final class SimRest {
 
     /// What an operator does. Whoever waits for room comes back without help.
     void restartWhereDisksFailed() {
-        if (cluster.rot.hasBegun()) {
-            return;
-        }
-        cluster.nodes().stream().filter(this::hasFailedDisk).forEach(node -> {
+        cluster.nodes().stream().filter(this::needsOperator).forEach(node -> {
             world.count("node restarted by its operator");
             var restore = cluster.losses.remedyFor(node);
             cluster.damage.killAndRestore(node);
             restore.run();
         });
-        world.after(5_000_000, this::restartWhereDisksFailed);
+        world.after(plan.scaled(5_000_000), this::restartWhereDisksFailed);
+    }
+
+    /// In runs about disks the operator only restores the last complete replica: its loss breaks their premise.
+    private boolean needsOperator(SimNode node) {
+        return plan.isAboutDisks() ? cluster.losses.needsRemedy(node) : hasFailedDisk(node);
     }
 
     private boolean hasFailedDisk(SimNode node) {
+        return failures(node).findAny().isPresent();
+    }
+
+    private Stream<String> failures(SimNode node) {
         return node.life().stream()
                 .flatMap(life -> MetadataImage.of(metadata.latest()).topics().stream()
                         .flatMap(topic -> IntStream.range(0, topic.partitions().size())
                                 .mapToObj(number -> life.view(new TopicPartition(topic.id(), number)))))
-                .anyMatch(view ->
-                        view.orElse(null) instanceof PartitionView.Failed(var message) && !message.contains("room"));
+                .flatMap(view ->
+                        view.orElse(null) instanceof PartitionView.Failed(var message) && !message.contains("room")
+                                ? Stream.of("a replica on " + node + " is out of service: " + message)
+                                : Stream.empty());
     }
 
     /// Where nobody wants anything and nothing fails, nobody proposes, connects or tries again.
@@ -64,7 +73,7 @@ final class SimRest {
         do {
             var commandsBefore = metadata.proposals();
             var generationsBefore = metadata.generationProposals();
-            cluster.runFor(STILL_MICROS);
+            cluster.runFor(plan.scaled(STILL_MICROS));
             commands = metadata.proposals() - commandsBefore;
             generations = metadata.generationProposals() - generationsBefore;
         } while (commands > 0 && commands == generations && ++rounds < STILL_ROUNDS_MAX);
@@ -89,7 +98,7 @@ final class SimRest {
     }
 
     private Optional<String> unrest() {
-        if (world.nowMicros() < plan.calmMicros() + 3_000_000) {
+        if (world.nowMicros() < plan.calmMicros() + plan.scaled(3_000_000)) {
             return Optional.of("it has just begun");
         }
         if (!metadata.isSettled()) {
@@ -102,8 +111,9 @@ final class SimRest {
         if (out.isPresent()) {
             return Optional.of(out.get() + " is not in service");
         }
-        if (cluster.nodes().stream().anyMatch(this::hasFailedDisk)) {
-            return Optional.of("a node has to be restarted by its operator");
+        var failed = cluster.nodes().stream().flatMap(this::failures).findFirst();
+        if (failed.isPresent()) {
+            return failed;
         }
         if (!cluster.producers.areIdle() && !anyLeftWithoutReplicas()) {
             return Optional.of("clients wait");
@@ -120,7 +130,8 @@ final class SimRest {
                 .unrest()
                 .or(cluster.transactions::unrestOfTopic)
                 .or(cluster.transactions::unrest)
-                .or(cluster.committedReaders::unrest);
+                .or(cluster.committedReaders::unrest)
+                .or(() -> plan.isAboutDisks() ? new SoundnessCheck(cluster).unrest() : Optional.empty());
     }
 
     private boolean isInService(SimLife life) {

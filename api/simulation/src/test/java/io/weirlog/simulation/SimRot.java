@@ -1,277 +1,219 @@
 package io.weirlog.simulation;
 
-import io.weirlog.common.Durability;
-import io.weirlog.common.InvariantViolation;
-import io.weirlog.common.Offset;
-import io.weirlog.common.TopicPartition;
-import io.weirlog.log.OffsetRange;
-import io.weirlog.log.PartitionLog;
+import io.weirlog.log.StoredLog;
 import io.weirlog.log.fault.Operation;
-import io.weirlog.metadata.MetadataImage;
 import io.weirlog.record.BatchFormat;
-import io.weirlog.record.RecordBatch;
-import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.simulation.FlippedBatches.Stored;
+import io.weirlog.simulation.SimPlan.DiskFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The second part of some runs, after the cluster has come to rest: bits flip in the files of running brokers, reads
-/// fail, and brokers crash while they repair. Some replica always keeps a good copy of each batch. Afterwards all
-/// replicas must be sound and hold what was committed, without an operator (L3).
+/// Flips bits in the files of running and stopped brokers, and fails their reads, among all other faults of a run.
+/// Brokers must find the damage and repair it without an operator (L3).
 final class SimRot {
-    /// Lower seeds have no such part, so that other sweeps and recorded seeds take no longer.
-    static final long FIRST_SEED = 10_000_000;
-
-    /// A wrong digit in these goes unnoticed, or costs the whole replica (docs/internals/formats.md).
-    private static final Set<String> WITHOUT_CHECKSUM = Set.of(
-            "partition.metadata",
-            "clean-shutdown",
-            "cleaner-offset",
-            "leader-epoch-checkpoint",
-            "log-start-offset",
-            "cleaner-offset.deleted");
-
-    private static final int STEPS = 60;
-    private static final long SCRUB_MICROS = 1_500_000;
-    private static final int SCRUBS_MAX = 60;
-    private static final OffsetRange EVERYTHING = OffsetRange.of(0, Long.MAX_VALUE);
-
+    final FlippedBatches flips;
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
-    private final boolean isOn;
-    private final List<Flip> flips = new ArrayList<>();
-    private boolean hasBegun;
-    private boolean isActive;
+    private final List<DiskFault> kinds;
+    private final int everyMicros;
 
-    private record Replica(SimNode node, TopicPartition id, Path directory, boolean compacted) {}
-
-    private record Flip(Replica replica, Path file, OffsetRange offsets) {}
-
-    SimRot(ClusterSim cluster, long seed) {
+    SimRot(ClusterSim cluster) {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("rot");
-        this.isOn = isIn(seed);
+        this.flips = new FlippedBatches(cluster);
+        this.kinds = Stream.of(DiskFault.BATCH_BITS, DiskFault.OTHER_BITS, DiskFault.READ_ERRORS)
+                .filter(cluster.plan::has)
+                .toList();
+        this.everyMicros = 40_000 + random.nextInt(400_000);
     }
 
-    /// An unclean election may give up the only good copy. Odd seeds have other faults of disks.
-    static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed % 2 == 0 && !SimPlan.of(seed).unclean();
-    }
-
-    /// From then on no operator restarts a broker.
-    boolean hasBegun() {
-        return hasBegun;
-    }
-
-    /// Whether logs may be damaged, so that the oracle cannot read them.
-    boolean isActive() {
-        return isActive;
-    }
-
-    /// Returns whether this run has such a part. The cluster is at rest before and after it.
-    boolean play(SimRest rest) {
-        if (!isOn || cluster.partitionIds().stream().anyMatch(cluster::isLeftWithoutReplicas)) {
-            return false;
+    void start() {
+        if (kinds.isEmpty() || cluster.isCalm()) {
+            return;
         }
-        hasBegun = true;
-        isActive = true;
-        try {
-            for (var i = 0; i < STEPS; i++) {
-                step();
-                cluster.runFor(random.nextInt(random.nextBoolean() ? 10_000 : 400_000));
+        world.after(1 + random.nextInt(2 * everyMicros), () -> {
+            if (!cluster.isCalm()) {
+                start();
+                strike(kinds.get(random.nextInt(kinds.size())));
             }
-            cluster.nodes().forEach(node -> node.disk().faults().calm());
-            awaitSound();
+        });
+    }
+
+    /// Makes up for a run whose disk faults have all missed.
+    void end() {
+        while (cluster.plan.isAboutDisks() && !cluster.hadDiskFault()) {
+            strike(DiskFault.OTHER_BITS);
+        }
+    }
+
+    private void strike(DiskFault kind) {
+        var replica = any(SimReplica.all(cluster));
+        var node = replica.node();
+        if (cluster.nodes().stream().anyMatch(each -> each.disk().faults().hasCrashed())) {
+            return; // That life ends with the event that is running.
+        }
+        if (kind == DiskFault.READ_ERRORS) {
+            if (failsReads(node)) {
+                failRead(node);
+            }
+            return;
+        }
+        boolean flipped;
+        try (var _ = node.disk().faults().spared()) {
+            flipped = kind == DiskFault.BATCH_BITS ? flipInBatch(replica) : flipInOtherFile(replica);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        isActive = false;
-        rest.awaitRest();
+        if (flipped && replica.log().isEmpty()) {
+            takeBackTornEnds(replica);
+        }
+        // Only a start reads most of the other files.
+        if (flipped && random.nextInt(kind == DiskFault.OTHER_BITS ? 4 : 12) == 0) {
+            restartSoon(node);
+        }
+    }
+
+    private <T> T any(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    /// An unreadable copy of a damaged text file leaves no good one, so each broker gets only one of the two faults.
+    private boolean failsReads(SimNode node) {
+        return cluster.plan.has(DiskFault.READ_ERRORS)
+                && (!cluster.plan.has(DiskFault.OTHER_BITS) || (node.number() + everyMicros) % 2 == 0);
+    }
+
+    private void failRead(SimNode node) {
+        var nth = 1 + random.nextInt(30);
+        cluster.diskFault(node.isRunning() ? "read error" : "read error in a start");
+        world.say(() -> "rot on " + node + ": read " + nth + " fails");
+        node.disk().faults().failNth(Operation.READ, nth);
+    }
+
+    private void restartSoon(SimNode node) {
+        world.after(random.nextInt(100_000), () -> {
+            if (cluster.isCalm()) {
+                return;
+            }
+            if (random.nextBoolean()) {
+                node.stopCleanly();
+            } else {
+                node.kill();
+            }
+        });
+    }
+
+    /// Any file of the replica but its segments, or of its data directory.
+    private boolean flipInOtherFile(SimReplica replica) throws IOException {
+        var node = replica.node();
+        var directory = replica.directory().filter(_ -> random.nextInt(6) > 0);
+        // The saved watermarks are the only evidence of a loss.
+        if (directory.isEmpty() && cluster.losses.haveHit(node)) {
+            return false;
+        }
+        var files = node.disk().files(directory.orElseGet(() -> any(node.folders()))).stream()
+                .filter(file -> !StoredLog.holdsBatches(file))
+                .toList();
+        if (files.isEmpty()) {
+            return false;
+        }
+        // Each kind of file gets the same share, however many indexes there are.
+        var kind = any(files.stream().map(SimRot::kindOf).distinct().toList());
+        var file = any(files.stream().filter(each -> kindOf(each).equals(kind)).toList());
+        // Such files have two copies of their content, of which one stays good.
+        if (StoredLog.isText(file)
+                ? failsReads(node) || !StoredLog.hasSoundCopy(node.disk(), file)
+                : StoredLog.hasLostSlot(node.disk(), file)) {
+            return false;
+        }
+        var sizeBytes = node.disk().sizeBytes(file);
+        if (sizeBytes > 0) {
+            flip(node, file, random.nextLong(sizeBytes * Byte.SIZE), "bit in " + kind);
+        }
+        return sizeBytes > 0;
+    }
+
+    private static String kindOf(Path file) {
+        var name = String.valueOf(file.getFileName());
+        return Character.isDigit(name.charAt(0)) ? name.substring(name.indexOf('.')) : name;
+    }
+
+    private boolean flipInBatch(SimReplica replica) throws IOException {
+        var node = replica.node();
+        var directory = replica.directory();
+        var files = directory.isEmpty()
+                ? List.<Path>of()
+                : new StoredLog(node.disk(), directory.get()).segments(0, Long.MAX_VALUE);
+        var batches = files.isEmpty() ? List.<Stored>of() : flips.batches(node, any(files));
+        if (batches.isEmpty()) {
+            return false;
+        }
+        // Readers, followers and retention meet the last batch most often.
+        var index = random.nextInt(4) == 0 ? batches.size() - 1 : random.nextInt(batches.size());
+        var stored = batches.get(index);
+        var sizeBytes = stored.bytes().limit();
+        // The fields that the CRC leaves out get more than their share.
+        var bit = random.nextInt(Byte.SIZE * (random.nextInt(3) == 0 ? BatchFormat.ATTRIBUTES_AT : sizeBytes));
+        var sound = ByteBuffer.allocate(sizeBytes).put(0, stored.bytes(), 0, sizeBytes);
+        var flip = FlippedBatch.of(replica, sound, bit);
+        if (stored.flip().isPresent()
+                || !stored.batch().crcIsValid()
+                || (replica.isCompacted() && bit < Long.SIZE && !touchesBothNeighbours(batches, index))
+                || !flips.leavesGoodCopy(flip)) {
+            return false;
+        }
+        flips.add(flip);
+        flip(node, stored.file(), (long) stored.position() * Byte.SIZE + bit, "bit in a batch");
         return true;
     }
 
-    private void step() throws IOException {
-        var replicas = replicas();
-        var replica = replicas.get(random.nextInt(replicas.size()));
-        var node = replica.node();
-        var faults = node.disk().faults();
-        if (node.life().filter(SimLife::isOpen).isEmpty()) {
-            return;
-        }
-        faults.spare(true);
-        switch (random.nextInt(12)) {
-            case 0 -> node.kill();
-            case 1 -> node.stopCleanly();
-            case 2 -> {
-                // Without `fsync` a power failure may take records by itself.
-                if (cluster.plan.durability() == Durability.FSYNC) {
-                    faults.crashAt(faults.boundaries() + 1 + random.nextInt(40));
-                    report(replica);
-                }
-            }
-            case 3 -> {
-                world.count("rot: read error");
-                faults.failNth(Operation.READ, 1 + random.nextInt(10));
-                report(replica);
-            }
-            case 4, 5 -> report(replica);
-            case 6, 7 -> flipBesideBatches(replica);
-            default -> flipInBatches(replica);
-        }
-        faults.spare(false);
+    /// A batch that moves within a gap of a compacted log cannot be told from a sound one (docs/internals/formats.md).
+    private static boolean touchesBothNeighbours(List<Stored> batches, int index) {
+        var batch = batches.get(index).batch();
+        return index > 0
+                && index < batches.size() - 1
+                && batches.get(index - 1).batch().nextOffset() == batch.baseOffset()
+                && batches.get(index + 1).batch().baseOffset() == batch.nextOffset();
     }
 
-    private List<Replica> replicas() {
-        var replicas = new ArrayList<Replica>();
-        for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
-            var compacted = cluster.plan.compacted() || !topic.id().equals(ClusterSim.TOPIC);
-            for (var partition : topic.partitions()) {
-                var id = new TopicPartition(topic.id(), partition.partition());
-                for (var broker : partition.replicas()) {
-                    var node = cluster.node(broker.value());
-                    var directories = node.folders().stream()
-                            .map(folder -> folder.resolve(topic.name() + "-" + id.partition()))
-                            .toList();
-                    var directory = directories.stream()
-                            .filter(one -> node.disk().faults().hasCrashed()
-                                    || node.disk().exists(one))
-                            .findFirst();
-                    replicas.add(new Replica(node, id, directory.orElse(directories.getFirst()), compacted));
-                }
-            }
+    private void flip(SimNode node, Path file, long bit, String what) throws IOException {
+        node.disk().flipBit(file, bit);
+        cluster.diskFault(what);
+        world.note("rot", node.number(), 0, bit);
+        world.say(() -> "rot on " + node + ": " + file + " has a wrong bit " + bit % 8 + " in byte " + bit / 8);
+    }
+
+    void beforeStart(SimNode node) {
+        if (flips.haveHit(node)) {
+            SimReplica.all(cluster).stream()
+                    .filter(replica -> replica.node() == node)
+                    .forEach(this::takeBackTornEnds);
         }
-        return replicas;
     }
 
-    /// As the scrubber does, or a reader.
-    private static void report(Replica replica) {
-        replica.node()
-                .life()
-                .filter(SimLife::isServing)
-                .ifPresent(life -> life.after(0, () -> life.partitions().damaged(replica.id(), EVERYTHING)));
-    }
-
-    private Optional<Path> anyFile(Replica replica, Predicate<String> name) throws IOException {
+    /// Takes back the flips beyond the recorded synced offset of a log that is about to be opened. Recovery cannot tell
+    /// them from a torn write, and cuts the log there.
+    private void takeBackTornEnds(SimReplica replica) {
         var disk = replica.node().disk();
-        var files = new ArrayList<Path>();
-        for (var found : disk.exists(replica.directory()) ? disk.list(replica.directory()) : List.<String>of()) {
-            if (name.test(found) && disk.sizeBytes(replica.directory().resolve(found)) > 0) {
-                files.add(replica.directory().resolve(found));
+        try (var _ = disk.faults().spared()) {
+            for (var stored : flips.leftIn(replica)) {
+                var log = new StoredLog(disk, replica.directory().orElseThrow());
+                if (stored.batch().baseOffset() >= log.recordedSyncedEnd()) {
+                    world.count("bit beyond the recorded synced offset taken back");
+                    world.say(() -> "rot on " + replica + ": " + stored.batch() + " is sound again");
+                    var bit = stored.flip().orElseThrow().bit();
+                    disk.flipBit(stored.file(), (long) stored.position() * Byte.SIZE + bit);
+                }
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return files.isEmpty() ? Optional.empty() : Optional.of(files.get(random.nextInt(files.size())));
-    }
-
-    private void flipBesideBatches(Replica replica) throws IOException {
-        var file = anyFile(replica, name -> !name.endsWith(".log") && !WITHOUT_CHECKSUM.contains(name));
-        if (file.isPresent()) {
-            world.count("rot: bit in another file");
-            flip(replica, file.get(), random.nextLong(replica.node().disk().sizeBytes(file.get())));
-        }
-    }
-
-    private void flipInBatches(Replica replica) throws IOException {
-        var file = anyFile(replica, name -> name.endsWith(".log")).orElse(null);
-        if (file == null
-                || flips.stream()
-                        .anyMatch(flip ->
-                                flip.replica().equals(replica) && flip.file().equals(file))) {
-            return;
-        }
-        var bytes = ByteBuffer.wrap(replica.node().disk().content(file));
-        var chosen = random.nextInt(bytes.limit());
-        var start = 0;
-        while (start + RecordBatch.at(bytes, start).sizeBytes() <= chosen) {
-            start += RecordBatch.at(bytes, start).sizeBytes();
-        }
-        var batch = RecordBatch.at(bytes, start);
-        var flip = new Flip(replica, file, OffsetRange.of(batch.baseOffset(), batch.nextOffset()));
-        // The fields that the CRC leaves out get more than their share.
-        var position = random.nextInt(3) == 0 ? start + random.nextInt(BatchFormat.ATTRIBUTES_AT) : chosen;
-        // A batch that moves within a gap of a compacted log cannot be told from a sound one.
-        var mayMoveUnseen = replica.compacted() && position - start < Long.BYTES;
-        if (leavesAGoodCopy(flip) && !mayMoveUnseen) {
-            world.count("rot: bit in a batch");
-            flips.add(flip);
-            flip(replica, file, position);
-        }
-    }
-
-    /// The repair of a compacted log may need more than the damaged batches, so one of its replicas stays sound.
-    private boolean leavesAGoodCopy(Flip next) {
-        var replica = next.replica();
-        var earlier = flips.stream()
-                .filter(flip -> flip.replica().id().equals(replica.id()))
-                .toList();
-        var damaged = Stream.concat(earlier.stream(), Stream.of(next))
-                .filter(flip -> replica.compacted() || flip.offsets().overlaps(next.offsets()))
-                .map(flip -> flip.replica().node())
-                .distinct();
-        return damaged.count()
-                < replicas().stream()
-                        .filter(one -> one.id().equals(replica.id()))
-                        .count();
-    }
-
-    private void flip(Replica replica, Path file, long position) throws IOException {
-        replica.node().disk().flipBit(file, position * Byte.SIZE + random.nextInt(Byte.SIZE));
-        world.note("rot", replica.node().number(), 0, position);
-        world.say(() -> "rot on " + replica.node() + ": " + file + " has a wrong bit in byte " + position);
-    }
-
-    private void awaitSound() {
-        var problem = Optional.<String>empty();
-        for (var i = 0; i < SCRUBS_MAX; i++) {
-            replicas().forEach(SimRot::report);
-            cluster.runFor(SCRUB_MICROS);
-            problem = replicas().stream().flatMap(one -> problem(one).stream()).findFirst();
-            if (problem.isEmpty()) {
-                return;
-            }
-        }
-        throw new ClusterOracle.Violation("L3: not repaired: " + problem.orElseThrow());
-    }
-
-    private static Optional<String> problem(Replica replica) {
-        var life = replica.node().life().filter(SimLife::isOpen);
-        var view = life.flatMap(one -> one.view(replica.id())).orElseGet(PartitionView.Closed::new);
-        var problem = switch (view) {
-            case PartitionView.Leading leading -> problem(leading.log());
-            case PartitionView.Following following -> problem(following.log());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ ->
-                Optional.of(view.toString());
-        };
-        return problem.map(what -> replica.directory() + " on " + replica.node() + ": " + what);
-    }
-
-    private static Optional<String> problem(PartitionLog log) {
-        var wrong = new ArrayList<String>();
-        var next = new long[] {-1};
-        try {
-            LogContent.forEachBatch(
-                    log, log.logStartOffset().value(), log.logEndOffset().value(), batch -> {
-                        var epoch = log.epochAt(new Offset(batch.baseOffset()));
-                        if (!batch.crcIsValid()
-                                || epoch.filter(known -> known.value() != batch.leaderEpoch())
-                                        .isPresent()
-                                || (!log.config().compacted() && next[0] >= 0 && batch.baseOffset() != next[0])) {
-                            wrong.add("the batch at offset " + batch.baseOffset() + " is wrong");
-                        }
-                        next[0] = batch.nextOffset();
-                    });
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | InvariantViolation e) {
-            wrong.add(e.toString());
-        }
-        return wrong.stream().findFirst();
     }
 }

@@ -55,8 +55,8 @@ final class SimSetUp {
         configs.put(TopicConfigs.SEGMENT_INDEX_BYTES, "400");
         configs.put(TopicConfigs.INDEX_INTERVAL_BYTES, "200");
         configs.put(TopicConfigs.FILE_DELETE_DELAY_MS, "0");
-        // The times of records are their numbers.
-        configs.put(TopicConfigs.RETENTION_MS, "-1");
+        // The times of records are their numbers. With a limit of centuries retention reads them and deletes nothing.
+        configs.put(TopicConfigs.RETENTION_MS, plan.isAboutDisks() ? "9000000000000" : "-1");
         if (plan.compacted()) {
             configs.put(TopicConfigs.CLEANUP_POLICY, "compact");
             configs.put(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO, "0.1");

@@ -43,7 +43,7 @@ class SimTest {
     @Test
     @Tag("long")
     @DisabledIfSystemProperty(named = "weirlog.sim.seed", matches = ".*", disabledReason = "one seed is replayed")
-    void damageIsRepairedWithoutAnOperator() throws Exception {
-        Sweeps.withRot();
+    void diskFaultsHealWithoutAnOperator() throws Exception {
+        Sweeps.withDiskFaults();
     }
 }

@@ -12,7 +12,6 @@ import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToFollower;
 import io.weirlog.replication.link.ToLeader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -173,7 +172,9 @@ final class SimTransport implements ReplicaTransport {
                         var batches = new LeaderMessage.Batches(session, bytes.flip(), progress);
                         yield () -> listener.received(new FromLeader(partition, batches, slice.length(), () -> {}));
                     } catch (IOException e) {
-                        throw new UncheckedIOException(e);
+                        // The transport can answer a read error only by ending the stream.
+                        connection.breakNow(2_000);
+                        yield () -> {};
                     }
                 }
                 case ToFollower.Heartbeat() -> listener::heartbeat;

@@ -1,11 +1,11 @@
 package io.weirlog.simulation;
 
 import java.io.PrintStream;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ final class SimWorld {
     private final Random order;
     private final long seed;
     private final Optional<PrintStream> story;
-    private final TreeMap<String, Long> coverage = new TreeMap<>();
+    private final Map<String, Long> coverage = new HashMap<>();
     private long nowMicros;
     private long events;
     private long scheduled;

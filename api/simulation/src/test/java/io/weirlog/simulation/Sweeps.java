@@ -8,10 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -21,7 +24,15 @@ final class Sweeps {
     private static final int SEEDS = Integer.getInteger("weirlog.sim.seeds", 2_000);
     private static final int SEEDS_WITH_BOTH =
             Integer.getInteger("weirlog.sim.both", Integer.getInteger("weirlog.sim.seeds", 200));
-    private static final int SEEDS_WITH_ROT = Integer.getInteger("weirlog.sim.rot", 20);
+
+    /// Asks for this many seeds with disk faults, and for no others.
+    private static final String DISKS = "weirlog.sim.disks";
+
+    private static final int SEEDS_WITH_DISK_FAULTS = Integer.getInteger(DISKS, 500);
+    private static final int THREADS =
+            Integer.getInteger("weirlog.sim.threads", Runtime.getRuntime().availableProcessors());
+    private static final int PROGRESS_EVERY_SEEDS = 500;
+
     private static final long FIRST = Long.getLong("weirlog.sim.first", 1);
     /// No seed starts after this time, in seconds since 1970, so that a slow machine runs fewer.
     private static final long UNTIL_SECONDS = Long.getLong("weirlog.sim.until", Long.MAX_VALUE);
@@ -30,8 +41,8 @@ final class Sweeps {
     private static final int QUICK_SEEDS_WITH_BOTH = 4;
     private static final int SEEDS_WITH_LOSSES = Integer.getInteger("weirlog.sim.losses", 100);
     private static final int QUICK_SEEDS_WITH_LOSSES = 4;
-    private static final int QUICK_SEEDS_WITH_ROT = 4;
-    private static final int TRACES_MAX = 10;
+    private static final int QUICK_SEEDS_WITH_DISK_FAULTS = 10;
+    private static final int TRACES_MAX = 20;
     private static final Path TRACES = Path.of("target", "simulation");
 
     /// What became of one seed.
@@ -44,9 +55,12 @@ final class Sweeps {
     private Sweeps() {}
 
     static void main() throws IOException {
+        withDiskFaults();
+        if (System.getProperty(DISKS) != null) {
+            return;
+        }
         ofFirstSeeds();
         withLosses();
-        withRot();
         // It comes last, since the gate gives it more seeds than there is time for.
         withTransactionsAndGroups();
     }
@@ -67,7 +81,7 @@ final class Sweeps {
         sweep(Stream.of(
                         LongStream.range(FIRST, FIRST + QUICK_SEEDS),
                         seedsWithBoth().limit(QUICK_SEEDS_WITH_BOTH),
-                        seedsWithRot().limit(QUICK_SEEDS_WITH_ROT),
+                        seedsWithDiskFaults().limit(QUICK_SEEDS_WITH_DISK_FAULTS),
                         failedSeeds(),
                         seedsWithLosses().limit(QUICK_SEEDS_WITH_LOSSES),
                         BugSeeds.read().values().stream().mapToLong(BugSeeds.Start::seed))
@@ -76,13 +90,12 @@ final class Sweeps {
                 .toArray());
     }
 
-    static void withRot() throws IOException {
-        sweep(seedsWithRot().limit(SEEDS_WITH_ROT).toArray());
+    static void withDiskFaults() throws IOException {
+        sweep(seedsWithDiskFaults().limit(SEEDS_WITH_DISK_FAULTS).toArray());
     }
 
-    private static LongStream seedsWithRot() {
-        return LongStream.iterate(Math.max(FIRST, SimRot.FIRST_SEED), seed -> seed + 1)
-                .filter(SimRot::isIn);
+    private static LongStream seedsWithDiskFaults() {
+        return LongStream.iterate(Math.max(FIRST, SimPlan.FIRST_DISK_SEED), seed -> seed + 1);
     }
 
     /// Only one seed in fifteen has both.
@@ -125,11 +138,7 @@ final class Sweeps {
     /// Fails if a seed does.
     private static List<Outcome> sweep(long[] seeds) throws IOException {
         var started = System.nanoTime();
-        var outcomes = LongStream.of(seeds)
-                .parallel()
-                .filter(_ -> Instant.now().getEpochSecond() < UNTIL_SECONDS)
-                .mapToObj(Sweeps::outcome)
-                .toList();
+        var outcomes = runAll(seeds, started);
         if (outcomes.size() < seeds.length) {
             System.out.printf("the time was over after %d of %d seeds%n", outcomes.size(), seeds.length);
         }
@@ -137,11 +146,42 @@ final class Sweeps {
         var failures = outcomes.stream()
                 .flatMap(outcome -> outcome instanceof Outcome.Failed failed ? Stream.of(failed) : Stream.empty())
                 .toList();
-        failures.forEach(failed ->
-                System.out.printf("seed %d (again: ./check sim --seed %1$d): %s%n", failed.seed(), failed.what()));
         trace(failures);
         assertEquals(0, failures.size(), "seeds failed, see above; traces of the first are in " + TRACES);
         return outcomes;
+    }
+
+    /// Threads take the seeds in order, so an interrupted sweep can continue from its last line of progress.
+    private static List<Outcome> runAll(long[] seeds, long startedNanos) {
+        try (var threads = Executors.newFixedThreadPool(THREADS)) {
+            var runs = LongStream.of(seeds)
+                    .mapToObj(seed -> CompletableFuture.supplyAsync(() -> outcomeIfInTime(seed), threads))
+                    .toList();
+            var outcomes = new ArrayList<Outcome>();
+            var failures = 0;
+            for (var i = 0; i < seeds.length; i++) {
+                var outcome = runs.get(i).join();
+                outcome.ifPresent(outcomes::add);
+                if (outcome.orElse(null) instanceof Outcome.Failed(var seed, var what)) {
+                    failures++;
+                    System.out.printf("seed %d (again: ./check sim --seed %1$d): %s%n", seed, what);
+                }
+                if (outcome.isPresent() && outcomes.size() % PROGRESS_EVERY_SEEDS == 0) {
+                    System.out.printf(
+                            "%d of %d seeds, up to %d, in %.0f s; %d failed%n",
+                            outcomes.size(),
+                            seeds.length,
+                            seeds[i],
+                            (System.nanoTime() - startedNanos) / 1e9,
+                            failures);
+                }
+            }
+            return outcomes;
+        }
+    }
+
+    private static Optional<Outcome> outcomeIfInTime(long seed) {
+        return Instant.now().getEpochSecond() < UNTIL_SECONDS ? Optional.of(outcome(seed)) : Optional.empty();
     }
 
     private static Outcome outcome(long seed) {

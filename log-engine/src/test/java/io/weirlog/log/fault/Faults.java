@@ -64,9 +64,17 @@ public final class Faults {
         boundaryListener = Optional.of(listener);
     }
 
-    /// While `isSpared`, calls neither fail nor count: whoever looks on from outside must not set anything off.
-    public void spare(boolean isSpared) {
-        spared = isSpared;
+    /// Until the result is closed, calls neither fail nor count: an observer must not set anything off.
+    public Respite spared() {
+        var before = spared;
+        spared = true;
+        return () -> spared = before;
+    }
+
+    /// See [#spared].
+    public interface Respite extends AutoCloseable {
+        @Override
+        void close();
     }
 
     /// How many boundaries have been passed.
@@ -126,6 +134,9 @@ public final class Faults {
             boundaries++;
         }
         calls.merge(operation, 1, Integer::sum);
+        if (callsUntilFailure.isEmpty()) {
+            return false;
+        }
         var left = callsUntilFailure.merge(operation, -1, Integer::sum);
         if (left <= 0) {
             callsUntilFailure.remove(operation);

@@ -74,6 +74,14 @@ public final class FaultyStorage implements Storage {
         file(file).flip(bit);
     }
 
+    /// The files of a directory, without its directories. No fault hits this call.
+    public synchronized List<Path> files(Path directory) throws IOException {
+        return directory(directory).entries().entrySet().stream()
+                .filter(entry -> entry.getValue() instanceof Node.File)
+                .map(entry -> directory.resolve(entry.getKey()))
+                .toList();
+    }
+
     /// What a file holds.
     public synchronized byte[] content(Path file) throws IOException {
         return file(file).content();
@@ -202,11 +210,15 @@ public final class FaultyStorage implements Storage {
 
     private Optional<Node> find(Path path) {
         Node node = root;
-        for (var name : path.toAbsolutePath()) {
+        // Splitting the text costs far less than iterating over the path.
+        var names = path.toAbsolutePath().toString();
+        for (int start = 1, end; start < names.length(); start = end + 1) {
+            end = names.indexOf('/', start);
+            end = end < 0 ? names.length() : end;
             if (!(node instanceof Node.Directory directory)) {
                 return Optional.empty();
             }
-            var next = directory.entries().get(name.toString());
+            var next = directory.entries().get(names.substring(start, end));
             if (next == null) {
                 return Optional.empty();
             }

@@ -53,6 +53,7 @@ sealed interface Node {
         private long sizeBytes;
         private byte[] durable;
         private boolean everMapped;
+        private boolean hasGivenUp;
         /// The content at the last failed sync: what is still the same will never be written (fsyncgate).
         private byte[] givenUp = new byte[0];
 
@@ -128,13 +129,16 @@ sealed interface Node {
         }
 
         void sync() {
-            durable = written();
+            if (everMapped || !pending.isEmpty()) {
+                durable = written();
+            }
             pending.clear();
         }
 
         /// What a failing fsync does on Linux: the pages are clean now, and lost with the cache.
         void giveUp() {
             pending.clear();
+            hasGivenUp = true;
             givenUp = content();
         }
 
@@ -145,6 +149,13 @@ sealed interface Node {
             if (at < durable.length) {
                 durable[at] ^= mask;
             }
+            for (var change : pending) {
+                if (change instanceof Change.Write write
+                        && at >= write.position()
+                        && at - write.position() < write.bytes().length) {
+                    write.bytes()[(int) (at - write.position())] ^= mask;
+                }
+            }
         }
 
         byte[] content() {
@@ -153,6 +164,9 @@ sealed interface Node {
 
         /// What the disk would hold if everything was written that still can be.
         private byte[] written() {
+            if (!everMapped && !hasGivenUp) {
+                return content();
+            }
             if (!everMapped) {
                 return applied(Long.MAX_VALUE, new Random(0));
             }

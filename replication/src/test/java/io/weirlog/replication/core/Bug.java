@@ -71,6 +71,12 @@ public enum Bug {
     READS_JUDGED_BY_OLD_WATERMARK,
     /// L3: reports of damage lead to no repair.
     DAMAGE_NOT_REPAIRED,
+    /// L3: damage that retention meets counts as a failed write, which takes the data directory out of service.
+    DAMAGE_FAILS_DIRECTORY,
+    /// L3: stored batches are decoded without a look at their CRC.
+    DECODED_UNCHECKED,
+    /// L3: a reader believes a batch's base offset, which no CRC covers.
+    BASE_OFFSET_BELIEVED,
     /// R3: a leader gives final answers without a proof of leadership, also after it was replaced.
     LEADERSHIP_NOT_PROVED,
     /// A leader whose disk hangs keeps its partitions.

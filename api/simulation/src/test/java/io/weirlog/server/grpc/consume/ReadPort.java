@@ -25,7 +25,6 @@ import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Framed;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -84,7 +83,11 @@ public final class ReadPort {
         /// Whole batches.
         ///
         /// @param aborted what readers of committed records leave out
-        record Batches(ByteBuffer bytes, long logStart, long highWatermark, AbortedBatches aborted) implements Answer {}
+        record Batches(ByteBuffer bytes, long baseOffset, long nextOffset, long highWatermark, AbortedBatches aborted)
+                implements Answer {}
+
+        /// A read error has ended the connection.
+        record Broken() implements Answer {}
 
         /// @param judgedIn it is told only if this broker still leads in that epoch; empty: in any case
         record Refused(Problem problem, Optional<LeaderEpoch> judgedIn) implements Answer {}
@@ -112,11 +115,12 @@ public final class ReadPort {
                     slice.copyTo(bytes);
                     yield new Answer.Batches(
                             bytes.flip(),
-                            data.logStartOffset().value(),
+                            slice.baseOffset().value(),
+                            slice.nextOffset().value(),
                             data.toldWatermark().value(),
                             AbortedBatches.ofLog(data.aborted()));
                 } catch (IOException e) {
-                    throw new UncheckedIOException(e);
+                    yield new Answer.Broken();
                 }
             }
         };

@@ -1,0 +1,162 @@
+package io.weirlog.simulation;
+
+import static io.weirlog.simulation.ClusterOracle.check;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.StoredLog;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.simulation.SimPlan.Fault;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Knows each bit that has flipped in a batch. It reads segments as they were written, and guards the premise of all
+/// checks: one good copy of each committed record exists.
+///
+/// It reads the files and not the logs, so that the oracle never reports damage to a broker.
+final class FlippedBatches {
+    private final ClusterSim cluster;
+    private final List<FlippedBatch> flips = new ArrayList<>();
+
+    /// A batch in a segment.
+    ///
+    /// @param bytes as they were written
+    /// @param flip present if the file has other bytes now
+    record Stored(Path file, int position, ByteBuffer bytes, Optional<FlippedBatch> flip) {
+        RecordBatch batch() {
+            return RecordBatch.at(bytes, 0);
+        }
+    }
+
+    FlippedBatches(ClusterSim cluster) {
+        this.cluster = cluster;
+    }
+
+    void add(FlippedBatch flip) {
+        flips.add(flip);
+    }
+
+    /// Whether this broker may ever have sent a damaged batch.
+    boolean haveHit(SimNode node) {
+        return flips.stream().anyMatch(flip -> flip.replica().node() == node);
+    }
+
+    /// The batches of a segment, up to a torn end.
+    List<Stored> batches(SimNode node, Path file) throws IOException {
+        var segment = ByteBuffer.wrap(node.disk().content(file));
+        var own = flips.stream().filter(flip -> flip.replica().node() == node).toList();
+        var found = new ArrayList<Stored>();
+        for (var at = 0; at + BatchFormat.HEADER_BYTES <= segment.limit(); ) {
+            var flip = find(own, file, segment, at);
+            var sizeBytes = flip.isPresent()
+                    ? flip.get().sound().limit()
+                    : RecordBatch.at(segment, at).sizeBytes();
+            if (sizeBytes < BatchFormat.HEADER_BYTES || sizeBytes > segment.limit() - at) {
+                break;
+            }
+            found.add(new Stored(file, at, flip.isPresent() ? flip.get().sound() : segment.slice(at, sizeBytes), flip));
+            at += sizeBytes;
+        }
+        return found;
+    }
+
+    private static Optional<FlippedBatch> find(List<FlippedBatch> flips, Path file, ByteBuffer segment, int position) {
+        for (var flip : flips) {
+            if (flip.isAt(segment, position)
+                    && file.getName(1).toString().equals(flip.replica().name())) {
+                return Optional.of(flip);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Visits the batches of a log that have offsets in a range, as they were written.
+    void forEach(SimNode node, PartitionLog log, long from, long upTo, Consumer<RecordBatch> visitor)
+            throws IOException {
+        if (from >= upTo) {
+            return;
+        }
+        for (var file : new StoredLog(node.disk(), log.directory()).segments(from, upTo)) {
+            for (var stored : batches(node, file)) {
+                var batch = stored.batch();
+                if (batch.nextOffset() > from && batch.baseOffset() < upTo) {
+                    check(batch.crcIsValid(), "L3: %s has written a damaged batch to %s", node, file);
+                    visitor.accept(batch);
+                }
+            }
+        }
+    }
+
+    /// The damaged batches that a replica has now. Deleted records do not count.
+    List<Stored> leftIn(SimReplica replica) {
+        var disk = replica.node().disk();
+        if (flips.stream().noneMatch(flip -> flip.replica().equals(replica))) {
+            return List.of();
+        }
+        var start = replica.log().map(log -> log.logStartOffset().value()).orElse(0L);
+        var left = new ArrayList<Stored>();
+        try (var _ = disk.faults().spared()) {
+            for (var directory : replica.directory().stream().toList()) {
+                for (var file : new StoredLog(disk, directory).segments(0, Long.MAX_VALUE)) {
+                    batches(replica.node(), file).stream()
+                            .filter(stored ->
+                                    stored.flip().isPresent() && stored.batch().nextOffset() > start)
+                            .forEach(left::add);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return left;
+    }
+
+    /// Whether the premise still holds after this flip.
+    boolean leavesGoodCopy(FlippedBatch flip) {
+        var replica = flip.replica();
+        // A move drops replicas without asking which of them is sound.
+        if (cluster.plan.has(Fault.REASSIGN)
+                && (replica.image().reassignment().isPresent()
+                        || replica.others().stream()
+                                .anyMatch(other -> !leftIn(other).isEmpty()))) {
+            return false;
+        }
+        return replica.others().stream().anyMatch(other -> isGoodCopy(other, flip));
+    }
+
+    /// Whether the premise still holds after this broker has lost its logs.
+    boolean canDoWithout(SimNode node) {
+        return SimReplica.all(cluster).stream()
+                .flatMap(replica -> leftIn(replica).stream())
+                .flatMap(stored -> stored.flip().stream())
+                .allMatch(flip -> flip.replica().others().stream()
+                        .anyMatch(other -> other.node() != node && isGoodCopy(other, flip)));
+    }
+
+    /// The repair of a compacted log may need more than the damaged batches, so its good copy is sound everywhere.
+    private boolean isGoodCopy(SimReplica other, FlippedBatch flip) {
+        var log = other.log().filter(_ -> other.isComplete());
+        // A batch that only an incomplete replica has will be truncated.
+        if (log.isEmpty() || (flip.replica().isComplete() && !holds(log.get(), flip.batch()))) {
+            return false;
+        }
+        return leftIn(other).stream()
+                .flatMap(stored -> stored.flip().stream())
+                .map(FlippedBatch::offsets)
+                .noneMatch(offsets -> other.isCompacted() || offsets.overlaps(flip.offsets()));
+    }
+
+    /// Offset and epoch identify a batch (R4).
+    private static boolean holds(PartitionLog log, RecordBatch batch) {
+        return log.logEndOffset().value() >= batch.nextOffset()
+                && log.epochAt(new Offset(batch.lastOffset()))
+                        .equals(Optional.of(new LeaderEpoch(batch.leaderEpoch())));
+    }
+}

@@ -1,0 +1,82 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.replication.partition.PartitionView;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// One broker's replica of a partition, of any topic.
+///
+/// @param name of its directory
+record SimReplica(ClusterSim cluster, SimNode node, TopicPartition id, String name) {
+    /// The replicas that the latest metadata assign.
+    static List<SimReplica> all(ClusterSim cluster) {
+        var replicas = new ArrayList<SimReplica>();
+        for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
+            for (var partition : topic.partitions()) {
+                var id = new TopicPartition(topic.id(), partition.partition());
+                for (var broker : partition.replicas()) {
+                    replicas.add(new SimReplica(
+                            cluster, cluster.node(broker.value()), id, topic.name() + "-" + id.partition()));
+                }
+            }
+        }
+        return replicas;
+    }
+
+    static Optional<PartitionLog> logOf(PartitionView view) {
+        return switch (view) {
+            case PartitionView.Leading leading -> Optional.of(leading.log());
+            case PartitionView.Following following -> Optional.of(following.log());
+            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
+        };
+    }
+
+    PartitionImage image() {
+        return MetadataImage.of(cluster.metadata.latest()).partition(id).orElseThrow();
+    }
+
+    List<SimReplica> others() {
+        return image().replicas().stream()
+                .filter(broker -> !broker.equals(node.id()))
+                .map(broker -> new SimReplica(cluster, cluster.node(broker.value()), id, name))
+                .toList();
+    }
+
+    boolean isCompacted() {
+        return cluster.plan.compacted() || !id.topicId().equals(ClusterSim.TOPIC);
+    }
+
+    /// Whether the controller counts on it to have all committed records.
+    boolean isComplete() {
+        var image = image();
+        return image.inSyncReplicas().contains(node.id())
+                || image.eligibleLeaderReplicas().contains(node.id());
+    }
+
+    /// Empty unless the replica is in service, in the life that the controller knows.
+    Optional<PartitionLog> log() {
+        var registered = Optional.ofNullable(cluster.metadata.latest().brokers().get(node.id()));
+        return node.life()
+                .filter(life -> life.isServing() && life.epoch().equals(registered.map(broker -> broker.epoch())))
+                .flatMap(life -> life.view(id))
+                .flatMap(SimReplica::logOf);
+    }
+
+    Optional<Path> directory() {
+        return node.folders().stream()
+                .map(folder -> folder.resolve(name))
+                .filter(node.disk()::exists)
+                .findFirst();
+    }
+
+    @Override
+    public String toString() {
+        return name + " on " + node;
+    }
+}
