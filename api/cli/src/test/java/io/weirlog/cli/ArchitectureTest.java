@@ -3,7 +3,6 @@ package io.weirlog.cli;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -245,6 +244,11 @@ class ArchitectureTest {
                 .orShould()
                 .callMethod(System.class, "nanoTime")
                 .check(WEIRLOG);
+    }
+
+    @Test
+    void packagesFormNoCycles() {
+        slices().matching("io.weirlog.(**)").should().beFreeOfCycles().check(WEIRLOG);
     }
 
     /// A split of the log or the client would make their internals public, so they are exempt.

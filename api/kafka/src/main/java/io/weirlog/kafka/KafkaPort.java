@@ -17,13 +17,13 @@ public final class KafkaPort implements ClientPort {
 
     @Override
     public ClientListener open(InetSocketAddress address, ServedBroker broker) throws IOException {
-        var handlers = ServedApis.of(broker, broker.guard());
+        var handlers = ServedApis.of(broker, broker.authorizer());
         return new KafkaListener(
-                broker.means().network().bootstrap(),
+                broker.dependencies().network().bootstrap(),
                 address,
                 KafkaListener.Dependencies.of(
                         broker, handlers, broker.config().network().auth().mode()),
                 KafkaListener.Limits.of(broker),
-                broker.means().tls());
+                broker.dependencies().tls());
     }
 }

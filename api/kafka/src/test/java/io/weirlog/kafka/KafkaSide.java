@@ -49,11 +49,11 @@ public final class KafkaSide implements ClientPort {
     public ClientListener open(InetSocketAddress address, ServedBroker served) throws IOException {
         var opened = guard.isPresent()
                 ? new KafkaListener(
-                        served.means().network().bootstrap(),
+                        served.dependencies().network().bootstrap(),
                         address,
                         KafkaListener.Dependencies.of(served, ServedApis.of(served, guard.get()), AuthMode.ON),
                         KafkaListener.Limits.of(served),
-                        served.means().tls())
+                        served.dependencies().tls())
                 : (KafkaListener) real.open(address, served);
         listener = opened;
         broker = served;
@@ -82,6 +82,6 @@ public final class KafkaSide implements ClientPort {
     }
 
     MeterRegistry meters() {
-        return broker().means().meters();
+        return broker().dependencies().meters();
     }
 }

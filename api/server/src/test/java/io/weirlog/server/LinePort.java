@@ -52,7 +52,7 @@ public final class LinePort implements ClientPort {
         life.add("open, " + standing(served));
         broker.complete(served);
         var connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-        var bound = served.means()
+        var bound = served.dependencies()
                 .network()
                 .bootstrap()
                 .childHandler(new ChannelInitializer<>() {
@@ -85,7 +85,7 @@ public final class LinePort implements ClientPort {
             throw new AssertionError("there is room for all connections of a test");
         }
         var _ = channel.closeFuture().addListener(_ -> leave.run());
-        served.means().tls().ifPresent(tls -> channel.pipeline().addLast(tls.newHandler(channel.alloc())));
+        served.dependencies().tls().ifPresent(tls -> channel.pipeline().addLast(tls.newHandler(channel.alloc())));
         channel.pipeline()
                 .addLast(
                         new LineBasedFrameDecoder(100), new StringDecoder(), new SimpleChannelInboundHandler<String>() {
@@ -103,7 +103,7 @@ public final class LinePort implements ClientPort {
                                                 line.equals("who")
                                                         ? asker.principal().toString()
                                                         : topics(served, asker)),
-                                        served.means().executor());
+                                        served.dependencies().executor());
                                 if (line.equals("last")) {
                                     lastCame.complete(null);
                                 }

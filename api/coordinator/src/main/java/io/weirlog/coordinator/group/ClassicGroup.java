@@ -80,9 +80,9 @@ final class ClassicGroup {
 
     /// A member or its successor has named a session timeout. The next coordinator needs the longest (G4).
     /// Within a generation the stored timeout only rises, so repeated joins write nothing.
-    void storeSession(ClassicMetadata terms, Changes changes) {
-        if (meta().hasMembers() && terms.sessionMillis() > storedSessionMillis()) {
-            changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(terms.sessionMillis())));
+    void storeSession(ClassicMetadata metadata, Changes changes) {
+        if (meta().hasMembers() && metadata.sessionMillis() > storedSessionMillis()) {
+            changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(metadata.sessionMillis())));
             changes.endPart();
         }
     }
@@ -174,7 +174,7 @@ final class ClassicGroup {
             changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id())));
             changes.endPart();
         }
-        storeSession(next.terms(), changes);
+        storeSession(next.metadata(), changes);
     }
 
     /// Refuses a static member whose place another process has taken, under this coordinator or an earlier one. It
@@ -340,7 +340,7 @@ final class ClassicGroup {
     private void endJoining(Changes changes) {
         var now = changes.now();
         members.those(member -> !member.isJoining()
-                        && !(member.isKnown() && member.terms().instance().isPresent()))
+                        && !(member.isKnown() && member.metadata().instance().isPresent()))
                 .forEach(members::remove);
         var joined = members.those(ClassicMember::isJoining);
         if (joined.isEmpty() && !members.isEmpty()) {

@@ -58,7 +58,7 @@ final class ClassicGroups {
     boolean mayRead(GroupId id, String topic) {
         return living(id)
                 .flatMap(group -> group.members().first(member -> {
-                    var topics = member.terms().topics();
+                    var topics = member.metadata().topics();
                     return topics.isEmpty() || topics.contains(topic);
                 }))
                 .isPresent();
@@ -127,9 +127,9 @@ final class ClassicGroups {
         var group = known.orElseGet(() -> newGroup(id, changes));
         var former = group.members()
                 .get(join.member())
-                .or(() -> join.terms().instance().flatMap(group.members()::named));
-        long more = Footprints.classicMember(join.member(), join.terms())
-                - former.map(ClassicMember::termsBytes).orElse(0L)
+                .or(() -> join.metadata().instance().flatMap(group.members()::named));
+        long more = Footprints.classicMember(join.member(), join.metadata())
+                - former.map(ClassicMember::metadataBytes).orElse(0L)
                 + (known.isPresent() ? 0 : Footprints.classicGroup(id));
         var noRoom = memory.claimTransient(id, more, changes);
         if (noRoom.isPresent()) {

@@ -28,8 +28,8 @@ final class ClassicJoin {
     Optional<GroupReply> answer() {
         var hasId = join.idSource() == IdSource.CLIENT;
         var former =
-                hasId ? members.get(join.member()) : join.terms().instance().flatMap(members::named);
-        if (!members.agreeWith(join.terms(), former)) {
+                hasId ? members.get(join.member()) : join.metadata().instance().flatMap(members::named);
+        if (!members.agreeWith(join.metadata(), former)) {
             return Optional.of(ClassicRefusals.noCommonProtocol(group.id()));
         }
         if (hasId) {
@@ -47,8 +47,8 @@ final class ClassicJoin {
             return Optional.of(ClassicRefusals.full(group.id()));
         }
         if (join.idSource() == IdSource.DRAWN_TO_CONFIRM
-                && join.terms().instance().isEmpty()) {
-            members.expect(id, join.terms().sessionMillis(), changes.now());
+                && join.metadata().instance().isEmpty()) {
+            members.expect(id, join.metadata().sessionMillis(), changes.now());
             return Optional.of(new GroupReply.Classic(new ClassicReply.ConfirmId(id)));
         }
         return enter();
@@ -57,7 +57,7 @@ final class ClassicJoin {
     /// One that was given its id, or that comes again to a new coordinator.
     private Optional<GroupReply> withId() {
         var id = join.member();
-        var instance = join.terms().instance();
+        var instance = join.metadata().instance();
         var replaced = group.replaced(id, instance);
         if (replaced.isPresent()) {
             return Optional.of(replaced.get());
@@ -77,7 +77,7 @@ final class ClassicJoin {
 
     private Optional<GroupReply> enter() {
         var member =
-                new ClassicMember(join.member(), join.terms(), changes.now().monotonicMillis());
+                new ClassicMember(join.member(), join.metadata(), changes.now().monotonicMillis());
         group.rebalance(because("member %s joins"), changes);
         group.add(member, changes.now());
         member.awaitGeneration(requestNumber, changes);
@@ -85,13 +85,13 @@ final class ClassicJoin {
     }
 
     private Optional<GroupReply> again(ClassicMember member) {
-        var stranger = members.stranger(member.id(), join.terms().instance());
+        var stranger = members.stranger(member.id(), join.metadata().instance());
         if (stranger.isPresent()) {
             return Optional.of(stranger.get());
         }
-        var saysTheSame = member.terms().protocols().equals(join.terms().protocols());
-        member.says(join.terms());
-        group.storeSession(join.terms(), changes);
+        var saysTheSame = member.metadata().protocols().equals(join.metadata().protocols());
+        member.says(join.metadata());
+        group.storeSession(join.metadata(), changes);
         // A leader that has assigned joins again when topics have changed, of which its metadata say nothing.
         var goesOn = saysTheSame
                 && switch (group.state()) {
@@ -113,10 +113,11 @@ final class ClassicJoin {
     /// The next process of a static member. Where it wants what the one before wanted, the others go on undisturbed.
     private Optional<GroupReply> inPlaceOf(ClassicMember former) {
         var formerLeader = group.isLeader(former.id());
-        var next = former.successor(join.member(), join.terms(), changes.now().monotonicMillis());
+        var next =
+                former.successor(join.member(), join.metadata(), changes.now().monotonicMillis());
         group.replace(former, next, changes);
         // The bytes differ: they may say in which generation the process was.
-        var wantsTheSame = former.terms().topics().equals(next.terms().topics());
+        var wantsTheSame = former.metadata().topics().equals(next.metadata().topics());
         if (group.state() == State.STABLE
                 && wantsTheSame
                 && members.chooseProtocol().equals(group.protocol())) {

@@ -11,8 +11,8 @@ import java.util.Set;
 /// A member of a classic group, as its coordinator remembers it.
 final class ClassicMember {
     private final MemberId id;
-    private ClassicMetadata terms;
-    private long termsBytes;
+    private ClassicMetadata metadata;
+    private long metadataBytes;
     private OpaqueBytes assignment = OpaqueBytes.EMPTY;
     /// The one request that is not answered yet. While it waits, the client sends no heartbeats, and none are missed.
     private Optional<Waiting> waiting = Optional.empty();
@@ -28,10 +28,10 @@ final class ClassicMember {
 
     private record Waiting(For what, RequestNumber requestNumber) {}
 
-    ClassicMember(MemberId id, ClassicMetadata terms, long nowMillis) {
+    ClassicMember(MemberId id, ClassicMetadata metadata, long nowMillis) {
         this.id = id;
-        this.terms = terms;
-        termsBytes = Footprints.classicMember(id, terms);
+        this.metadata = metadata;
+        metadataBytes = Footprints.classicMember(id, metadata);
         heardAtMillis = nowMillis;
         sessionExpiry = new SessionExpiry(nowMillis);
     }
@@ -42,15 +42,15 @@ final class ClassicMember {
     /// @param rebalanceMillis as long as any member may take: it may have asked for that
     static ClassicMember returning(
             MemberId id, Optional<InstanceId> instance, int sessionMillis, int rebalanceMillis, long nowMillis) {
-        var terms = new ClassicMetadata(instance, "", "", sessionMillis, rebalanceMillis, "", List.of(), Set.of());
-        var member = new ClassicMember(id, terms, nowMillis);
+        var metadata = new ClassicMetadata(instance, "", "", sessionMillis, rebalanceMillis, "", List.of(), Set.of());
+        var member = new ClassicMember(id, metadata, nowMillis);
         member.isIntroduced = true;
         return member;
     }
 
     /// The next process under the same instance id, with the assignment of the one before.
-    ClassicMember successor(MemberId next, ClassicMetadata nextTerms, long nowMillis) {
-        var member = new ClassicMember(next, nextTerms, nowMillis);
+    ClassicMember successor(MemberId next, ClassicMetadata nextMetadata, long nowMillis) {
+        var member = new ClassicMember(next, nextMetadata, nowMillis);
         member.assignment = assignment;
         member.isIntroduced = true;
         return member;
@@ -60,23 +60,23 @@ final class ClassicMember {
         return id;
     }
 
-    ClassicMetadata terms() {
-        return terms;
+    ClassicMetadata metadata() {
+        return metadata;
     }
 
     void says(ClassicMetadata now) {
-        terms = now;
-        termsBytes = Footprints.classicMember(id, now);
+        metadata = now;
+        metadataBytes = Footprints.classicMember(id, now);
     }
 
     /// Whether it has told this coordinator what it can do.
     boolean isKnown() {
-        return !terms.protocols().isEmpty();
+        return !metadata.protocols().isEmpty();
     }
 
     /// What the leader has to know of it.
-    OpaqueBytes metadata(String protocol) {
-        return terms.protocols().stream()
+    OpaqueBytes protocolMetadata(String protocol) {
+        return metadata.protocols().stream()
                 .filter(one -> one.name().equals(protocol))
                 .map(ClassicMetadata.Protocol::metadata)
                 .findFirst()
@@ -92,13 +92,13 @@ final class ClassicMember {
     }
 
     /// Its memory without the assignment.
-    long termsBytes() {
-        return termsBytes;
+    long metadataBytes() {
+        return metadataBytes;
     }
 
     /// What it makes the coordinator keep in memory.
     long bytes() {
-        return termsBytes + assignment.size();
+        return metadataBytes + assignment.size();
     }
 
     boolean isJoining() {
@@ -165,7 +165,7 @@ final class ClassicMember {
 
     private OptionalInt patienceMillis() {
         if (waiting.isEmpty()) {
-            return OptionalInt.of(terms.sessionMillis());
+            return OptionalInt.of(metadata.sessionMillis());
         }
         return isIntroduced ? OptionalInt.empty() : OptionalInt.of(GroupConfig.FIRST_JOIN_MILLIS_MAX);
     }

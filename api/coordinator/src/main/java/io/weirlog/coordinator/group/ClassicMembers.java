@@ -55,7 +55,7 @@ final class ClassicMembers {
     /// The static member of that name.
     Optional<ClassicMember> named(InstanceId instance) {
         var name = Optional.of(instance);
-        return first(member -> member.terms().instance().equals(name));
+        return first(member -> member.metadata().instance().equals(name));
     }
 
     Optional<ClassicMember> first(Predicate<ClassicMember> which) {
@@ -107,7 +107,7 @@ final class ClassicMembers {
     Optional<GroupReply.Refused> stranger(MemberId id, Optional<InstanceId> instance) {
         var member = get(id);
         if (member.isPresent()
-                && (instance.isEmpty() || member.get().terms().instance().equals(instance))) {
+                && (instance.isEmpty() || member.get().metadata().instance().equals(instance))) {
             return Optional.empty();
         }
         return Optional.of(
@@ -141,7 +141,7 @@ final class ClassicMembers {
     List<ClassicReply.JoinedMember> introduced(String protocol) {
         return members.values().stream()
                 .map(member -> new ClassicReply.JoinedMember(
-                        member.id(), member.terms().instance(), member.metadata(protocol)))
+                        member.id(), member.metadata().instance(), member.protocolMetadata(protocol)))
                 .toList();
     }
 
@@ -149,8 +149,8 @@ final class ClassicMembers {
         return members.values().stream()
                 .map(member -> new ClassicReply.MemberDescription(
                         member.id(),
-                        member.terms(),
-                        member.metadata(protocol),
+                        member.metadata(),
+                        member.protocolMetadata(protocol),
                         member.assignment(),
                         member.silentMillis(now)))
                 .toList();
@@ -166,7 +166,7 @@ final class ClassicMembers {
     /// How long members are waited for: as long as the slowest may take.
     int rebalanceMillis() {
         return members.values().stream()
-                .mapToInt(member -> member.terms().rebalanceMillis())
+                .mapToInt(member -> member.metadata().rebalanceMillis())
                 .max()
                 .orElse(0);
     }
@@ -174,7 +174,7 @@ final class ClassicMembers {
     /// The longest session timeout; 0 without members.
     int sessionMillisMax() {
         return members.values().stream()
-                .mapToInt(member -> member.terms().sessionMillis())
+                .mapToInt(member -> member.metadata().sessionMillis())
                 .max()
                 .orElse(0);
     }
@@ -182,19 +182,19 @@ final class ClassicMembers {
     /// What the group is for; empty text while nobody has said it.
     String protocolType() {
         return first(ClassicMember::isKnown)
-                .map(member -> member.terms().protocolType())
+                .map(member -> member.metadata().protocolType())
                 .orElse("");
     }
 
     /// Whether somebody who says this would have a protocol in common with all others.
     ///
     /// @param self who says it, if it is a member already
-    boolean agreeWith(ClassicMetadata terms, Optional<ClassicMember> self) {
+    boolean agreeWith(ClassicMetadata metadata, Optional<ClassicMember> self) {
         var others = those(member -> member.isKnown() && !self.equals(Optional.of(member)));
-        return !terms.protocolType().isEmpty()
+        return !metadata.protocolType().isEmpty()
                 && others.stream()
-                        .allMatch(other -> other.terms().protocolType().equals(terms.protocolType()))
-                && terms.protocols().stream().anyMatch(protocol -> areKnown(protocol.name(), others));
+                        .allMatch(other -> other.metadata().protocolType().equals(metadata.protocolType()))
+                && metadata.protocols().stream().anyMatch(protocol -> areKnown(protocol.name(), others));
     }
 
     private static boolean areKnown(String protocol, Collection<ClassicMember> members) {
@@ -202,20 +202,20 @@ final class ClassicMembers {
     }
 
     private static boolean knows(ClassicMember member, String protocol) {
-        return member.terms().protocols().stream().anyMatch(one -> one.name().equals(protocol));
+        return member.metadata().protocols().stream().anyMatch(one -> one.name().equals(protocol));
     }
 
     /// Each member votes for the first protocol on its list that all know. Of several with as many votes the one that
     /// comes first with the first member.
     String chooseProtocol() {
         var known = first(_ -> true).stream()
-                .flatMap(member -> member.terms().protocols().stream())
+                .flatMap(member -> member.metadata().protocols().stream())
                 .map(ClassicMetadata.Protocol::name)
                 .filter(protocol -> areKnown(protocol, members.values()))
                 .toList();
         Map<String, Integer> votes = new HashMap<>();
         for (var member : members.values()) {
-            member.terms().protocols().stream()
+            member.metadata().protocols().stream()
                     .map(ClassicMetadata.Protocol::name)
                     .filter(known::contains)
                     .findFirst()

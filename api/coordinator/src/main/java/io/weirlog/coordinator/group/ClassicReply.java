@@ -59,7 +59,11 @@ public sealed interface ClassicReply {
     /// @param protocol empty text before one was chosen
     record Summary(State state, String protocolType, String protocol) {}
 
-    /// @param metadata for the protocol that was chosen
+    /// @param protocolMetadata for the protocol that was chosen
     record MemberDescription(
-            MemberId member, ClassicMetadata terms, OpaqueBytes metadata, OpaqueBytes assignment, long silentMillis) {}
+            MemberId member,
+            ClassicMetadata metadata,
+            OpaqueBytes protocolMetadata,
+            OpaqueBytes assignment,
+            long silentMillis) {}
 }

@@ -35,7 +35,7 @@ public sealed interface ClassicRequest {
             GroupId group,
             MemberId member,
             IdSource idSource,
-            ClassicMetadata terms,
+            ClassicMetadata metadata,
             String reason,
             boolean maySkipAssignment)
             implements ClassicRequest {}

@@ -35,12 +35,12 @@ final class Footprints {
     }
 
     /// A member without its partitions.
-    static long member(GroupId group, MemberId id, MemberMetadata terms) {
+    static long member(GroupId group, MemberId id, MemberMetadata metadata) {
         long bytes = MEMBER_BYTES + MEMBER_ID_COPIES * (text(id.value()) + idExcess(group));
-        bytes += text(terms.clientId()) + text(terms.rack());
-        bytes += terms.instance().map(instance -> text(instance.value())).orElse(0L);
-        bytes += terms.subscription().pattern().map(Footprints::text).orElse(0L);
-        return bytes + names(terms.subscription().topics());
+        bytes += text(metadata.clientId()) + text(metadata.rack());
+        bytes += metadata.instance().map(instance -> text(instance.value())).orElse(0L);
+        bytes += metadata.subscription().pattern().map(Footprints::text).orElse(0L);
+        return bytes + names(metadata.subscription().topics());
     }
 
     static long assignment(CurrentAssignment current) {
@@ -61,10 +61,10 @@ final class Footprints {
     }
 
     /// A member of a classic group without its assignment.
-    static long classicMember(MemberId id, ClassicMetadata terms) {
-        long items = 2L * terms.protocols().size() + terms.topics().size();
-        long instance = terms.instance().map(name -> text(name.value())).orElse(0L);
-        return CLASSIC_MEMBER_BYTES + text(id.value()) + instance + items * ITEM_BYTES + terms.bytes();
+    static long classicMember(MemberId id, ClassicMetadata metadata) {
+        long items = 2L * metadata.protocols().size() + metadata.topics().size();
+        long instance = metadata.instance().map(name -> text(name.value())).orElse(0L);
+        return CLASSIC_MEMBER_BYTES + text(id.value()) + instance + items * ITEM_BYTES + metadata.bytes();
     }
 
     /// An id that a client was given to join with.

@@ -85,7 +85,7 @@ final class Group {
     }
 
     /// Of one that is known to be a member.
-    MemberMetadata terms(MemberId member) {
+    MemberMetadata metadata(MemberId member) {
         return member(member).orElseThrow(() -> missing("terms", member));
     }
 
@@ -158,7 +158,7 @@ final class Group {
         switch (record) {
             case GroupRecord.GroupChanged(var _, var changed) -> setMeta(Optional.of(changed));
             case GroupRecord.GroupRemoved _ -> setMeta(Optional.empty());
-            case GroupRecord.MemberChanged(var _, var member, var terms) -> putMember(member, terms);
+            case GroupRecord.MemberChanged(var _, var member, var metadata) -> putMember(member, metadata);
             case GroupRecord.MemberRemoved(var _, var member) -> removeMember(member);
             case GroupRecord.TargetChanged(var _, var member, var partitions) -> putTarget(member, partitions);
             case GroupRecord.TargetRemoved(var _, var member) -> removeTarget(member);
@@ -204,11 +204,11 @@ final class Group {
         }
     }
 
-    private void putMember(MemberId member, MemberMetadata terms) {
+    private void putMember(MemberId member, MemberMetadata metadata) {
         removeMember(member);
-        members.put(member, terms);
-        transientBytes += Footprints.member(id, member, terms);
-        terms.instance().ifPresent(instance -> instances.put(instance, member));
+        members.put(member, metadata);
+        transientBytes += Footprints.member(id, member, metadata);
+        metadata.instance().ifPresent(instance -> instances.put(instance, member));
     }
 
     private void removeMember(MemberId member) {
@@ -287,7 +287,7 @@ final class Group {
     List<GroupRecord> records() {
         var records = new ArrayList<GroupRecord>();
         meta.ifPresent(present -> records.add(new GroupRecord.GroupChanged(id, present)));
-        members.forEach((member, terms) -> records.add(new GroupRecord.MemberChanged(id, member, terms)));
+        members.forEach((member, metadata) -> records.add(new GroupRecord.MemberChanged(id, member, metadata)));
         targets.forEach((member, target) -> records.add(new GroupRecord.TargetChanged(id, member, target)));
         currents.forEach((member, current) -> records.add(new GroupRecord.CurrentChanged(id, member, current)));
         offsets.forEach((partition, offset) -> records.add(new GroupRecord.OffsetCommitted(id, partition, offset)));

@@ -100,7 +100,7 @@ public record GroupConfig(
         return Math.clamp(offsetsRetentionMillis / 10, 1, EXPIRY_CHECK_MILLIS_MAX);
     }
 
-    int heartbeatMillis(MemberMetadata terms) {
-        return Math.min(heartbeatMillis, terms.sessionMillis() / 3);
+    int heartbeatMillis(MemberMetadata metadata) {
+        return Math.min(heartbeatMillis, metadata.sessionMillis() / 3);
     }
 }

@@ -45,9 +45,9 @@ final class GroupDescriptions {
         var group = store.group(id).orElseGet(() -> new Group(id));
         var members = new ArrayList<GroupReply.MemberDescription>();
         group.members()
-                .forEach((member, terms) -> members.add(new GroupReply.MemberDescription(
+                .forEach((member, metadata) -> members.add(new GroupReply.MemberDescription(
                         member,
-                        terms,
+                        metadata,
                         group.assignment(member),
                         group.target(member),
                         heartbeats.silentMillis(new MemberKey(id, member), now))));

@@ -15,7 +15,7 @@ public sealed interface GroupRecord {
 
     record GroupRemoved(GroupId group) implements GroupRecord {}
 
-    record MemberChanged(GroupId group, MemberId member, MemberMetadata terms) implements GroupRecord {}
+    record MemberChanged(GroupId group, MemberId member, MemberMetadata metadata) implements GroupRecord {}
 
     record MemberRemoved(GroupId group, MemberId member) implements GroupRecord {}
 

@@ -81,7 +81,7 @@ public sealed interface GroupReply {
 
     record MemberDescription(
             MemberId member,
-            MemberMetadata terms,
+            MemberMetadata metadata,
             CurrentAssignment current,
             NavigableSet<TopicPartition> target,
             long silentMillis) {}

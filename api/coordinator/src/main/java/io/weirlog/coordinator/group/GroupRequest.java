@@ -28,13 +28,13 @@ public sealed interface GroupRequest {
     /// the partitions of the one before, which is fenced.
     ///
     /// @param member chosen by the client, or drawn at random for it
-    record Join(GroupId group, MemberId member, MemberMetadata terms) implements GroupRequest {}
+    record Join(GroupId group, MemberId member, MemberMetadata metadata) implements GroupRequest {}
 
     /// Says that a member is there, and what it owns.
     ///
     /// @param epoch of the last answer that it got
     /// @param instance of a static member: lets it be told why it is none any more
-    /// @param terms new ones, or empty to keep the ones it has
+    /// @param metadata new ones, or empty to keep the ones it has
     /// @param owned what it owns; what is missing of a revocation told in `epoch` is acknowledged by that
     /// @param waitMillis how long the answer may wait for something new
     record Heartbeat(
@@ -42,7 +42,7 @@ public sealed interface GroupRequest {
             MemberId member,
             int epoch,
             Optional<InstanceId> instance,
-            Optional<MemberMetadata> terms,
+            Optional<MemberMetadata> metadata,
             NavigableSet<TopicPartition> owned,
             long waitMillis)
             implements GroupRequest {

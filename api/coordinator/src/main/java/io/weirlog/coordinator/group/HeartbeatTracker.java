@@ -32,10 +32,10 @@ final class HeartbeatTracker {
         var now = changes.now().monotonicMillis();
         store.groups()
                 .values()
-                .forEach(group -> group.members().forEach((member, terms) -> {
+                .forEach(group -> group.members().forEach((member, metadata) -> {
                     var key = new MemberKey(group.id(), member);
                     sessions.getOrBegin(key, now).revoking(group.assignment(member), now);
-                    sessions.schedule(key, terms);
+                    sessions.schedule(key, metadata);
                 }));
     }
 
@@ -60,7 +60,7 @@ final class HeartbeatTracker {
     /// How long the member may still take to acknowledge what was revoked; empty if nothing is.
     OptionalLong revokeMillis(MemberKey key, Moment now) {
         var held = heldMillis(key, now);
-        var max = store.existing(key.group()).terms(key.member()).rebalanceMillis();
+        var max = store.existing(key.group()).metadata(key.member()).rebalanceMillis();
         return held.isPresent() ? OptionalLong.of(Math.max(0, max - held.getAsLong())) : OptionalLong.empty();
     }
 
@@ -118,7 +118,7 @@ final class HeartbeatTracker {
         for (var key : sessions.due(now)) {
             var group = store.existing(key.group());
             var session = sessions.getOrBegin(key, now);
-            if (isToBeFenced(group.terms(key.member()), session, now)) {
+            if (isToBeFenced(group.metadata(key.member()), session, now)) {
                 gone.computeIfAbsent(key.group(), _ -> new ArrayList<>()).add(key.member());
             } else {
                 if (session.waiter()
@@ -147,13 +147,13 @@ final class HeartbeatTracker {
         changes.endPart();
     }
 
-    private boolean isToBeFenced(MemberMetadata terms, Session session, long now) {
-        if (!rules.mayFence(session, terms, now)) {
+    private boolean isToBeFenced(MemberMetadata metadata, Session session, long now) {
+        if (!rules.mayFence(session, metadata, now)) {
             return false;
         }
         var revoking = session.revokingMillis(now);
-        return rules.isSilentTooLong(session.silentMillis(now), terms)
-                || (revoking.isPresent() && rules.isRevokingTooLong(revoking.getAsLong(), terms));
+        return rules.isSilentTooLong(session.silentMillis(now), metadata)
+                || (revoking.isPresent() && rules.isRevokingTooLong(revoking.getAsLong(), metadata));
     }
 
     static void remove(GroupId id, MemberId member, Changes changes) {
@@ -192,12 +192,12 @@ final class HeartbeatTracker {
                 current.assigned().navigableKeySet(),
                 current.revoking().navigableKeySet(),
                 revokeMillis(key, now),
-                config.heartbeatMillis(group.terms(key.member())));
+                config.heartbeatMillis(group.metadata(key.member())));
     }
 
     private void schedule(MemberKey key) {
         store.group(key.group())
                 .flatMap(group -> group.member(key.member()))
-                .ifPresent(terms -> sessions.schedule(key, terms));
+                .ifPresent(metadata -> sessions.schedule(key, metadata));
     }
 }

@@ -19,17 +19,17 @@ final class JoinLimits {
     ///
     /// @param former the member that it replaces, which may be itself or none of the group
     Optional<GroupReply.Refused> admit(
-            Group group, MemberId former, MemberId member, MemberMetadata terms, Changes changes) {
+            Group group, MemberId former, MemberId member, MemberMetadata metadata, Changes changes) {
         var before = group.member(former);
         int membersMax = Math.min(config.membersMax(), GroupIdChecks.repetitionsMax(group.id()));
         if (before.isEmpty() && group.members().size() >= membersMax) {
             return Optional.of(RequestChecks.limit("members of a group", membersMax));
         }
-        long more = Footprints.member(group.id(), member, terms)
+        long more = Footprints.member(group.id(), member, metadata)
                 - before.map(known -> Footprints.member(group.id(), former, known))
                         .orElse(0L);
-        if (!before.map(MemberMetadata::subscription).equals(Optional.of(terms.subscription()))) {
-            more += 2 * Footprints.PARTITION_BYTES * newPartitions(group, terms.subscription());
+        if (!before.map(MemberMetadata::subscription).equals(Optional.of(metadata.subscription()))) {
+            more += 2 * Footprints.PARTITION_BYTES * newPartitions(group, metadata.subscription());
         }
         return memory.claimTransient(group.id(), more, changes);
     }

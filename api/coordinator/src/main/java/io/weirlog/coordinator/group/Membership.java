@@ -34,11 +34,11 @@ final class Membership {
             return classic.unsure(join.group()).orElseGet(() -> ClassicRefusals.otherKind(join.group()));
         }
         var group = store.group(join.group()).orElseGet(() -> new Group(join.group()));
-        var former = join.terms().instance().flatMap(group::memberOf).orElse(join.member());
+        var former = join.metadata().instance().flatMap(group::memberOf).orElse(join.member());
         if (!former.equals(join.member()) && group.member(join.member()).isPresent()) {
             return RequestChecks.invalid("member id '%s' is in use: join under another one".formatted(join.member()));
         }
-        var refused = limits.admit(group, former, join.member(), join.terms(), changes);
+        var refused = limits.admit(group, former, join.member(), join.metadata(), changes);
         if (refused.isPresent()) {
             return refused.get();
         }
@@ -54,7 +54,7 @@ final class Membership {
     private void joinNew(Group group, GroupRequest.Join join, Changes changes) {
         var id = join.group();
         var epoch = rules.nextGroupEpoch(group.meta().epoch(), 0);
-        changes.put(new GroupRecord.MemberChanged(id, join.member(), join.terms()));
+        changes.put(new GroupRecord.MemberChanged(id, join.member(), join.metadata()));
         changes.put(new GroupRecord.CurrentChanged(id, join.member(), CurrentAssignment.joined(epoch)));
         rebalance.membersChanged(store.existing(id), 0, changes);
     }
@@ -68,8 +68,8 @@ final class Membership {
         if (former.equals(member)) {
             changes.put(new GroupRecord.CurrentChanged(
                     id, member, rules.rejoined(current, Math.incrementExact(current.epoch()))));
-            if (!group.member(member).equals(Optional.of(join.terms()))) {
-                changes.put(new GroupRecord.MemberChanged(id, member, join.terms()));
+            if (!group.member(member).equals(Optional.of(join.metadata()))) {
+                changes.put(new GroupRecord.MemberChanged(id, member, join.metadata()));
             }
             rebalance.regroup(group, changes);
             return;
@@ -77,7 +77,7 @@ final class Membership {
         var target = group.target(former);
         var epoch = rules.nextGroupEpoch(group.meta().epoch(), current.epoch());
         HeartbeatTracker.remove(id, former, changes);
-        changes.put(new GroupRecord.MemberChanged(id, member, join.terms()));
+        changes.put(new GroupRecord.MemberChanged(id, member, join.metadata()));
         changes.put(new GroupRecord.TargetChanged(id, member, target));
         changes.put(new GroupRecord.CurrentChanged(id, member, rules.rejoined(current, epoch)));
         rebalance.membersChanged(store.existing(id), current.epoch(), changes);
@@ -94,14 +94,14 @@ final class Membership {
             return Optional.of(refused.get());
         }
         var group = store.existing(id);
-        var instance = group.terms(member).instance();
+        var instance = group.metadata(member).instance();
         if (heartbeat
-                .terms()
-                .filter(terms -> !terms.instance().equals(instance))
+                .metadata()
+                .filter(metadata -> !metadata.instance().equals(instance))
                 .isPresent()) {
             return Optional.of(RequestChecks.invalid("a member keeps its instance id: leave, and join under another"));
         }
-        var noRoom = heartbeat.terms().flatMap(terms -> limits.admit(group, member, member, terms, changes));
+        var noRoom = heartbeat.metadata().flatMap(metadata -> limits.admit(group, member, member, metadata, changes));
         if (noRoom.isPresent()) {
             return Optional.of(noRoom.get());
         }
@@ -132,9 +132,9 @@ final class Membership {
         if (acknowledged) {
             changes.put(new GroupRecord.CurrentChanged(group.id(), member, current.withRevoking(left)));
         }
-        var terms = heartbeat.terms().filter(one -> !group.member(member).equals(Optional.of(one)));
-        if (terms.isPresent()) {
-            changes.put(new GroupRecord.MemberChanged(group.id(), member, terms.get()));
+        var metadata = heartbeat.metadata().filter(one -> !group.member(member).equals(Optional.of(one)));
+        if (metadata.isPresent()) {
+            changes.put(new GroupRecord.MemberChanged(group.id(), member, metadata.get()));
             rebalance.regroup(group, changes);
         } else if (acknowledged) {
             var free = new TreeSet<>(current.revoking().keySet());

@@ -153,9 +153,9 @@ final class Rebalance {
     private Assignor.Input input(Group group) {
         var members = new ArrayList<Assignor.Member>();
         NavigableMap<TopicId, Integer> partitions = new TreeMap<>();
-        group.members().forEach((member, terms) -> {
-            var subscribed = topics.of(terms.subscription());
-            var name = terms.instance().map(InstanceId::value).orElse(member.value());
+        group.members().forEach((member, metadata) -> {
+            var subscribed = topics.of(metadata.subscription());
+            var name = metadata.instance().map(InstanceId::value).orElse(member.value());
             members.add(new Assignor.Member(member, name, subscribed, group.target(member)));
             for (var topic : subscribed) {
                 topics.topics().topic(topic).ifPresent(found -> partitions.put(topic, found.partitions()));
@@ -170,7 +170,7 @@ final class Rebalance {
             return group.meta().assignor();
         }
         var votes = new EnumMap<AssignorKind, Integer>(AssignorKind.class);
-        group.members().values().forEach(terms -> votes.merge(terms.assignor(), 1, Integer::sum));
+        group.members().values().forEach(metadata -> votes.merge(metadata.assignor(), 1, Integer::sum));
         var wanted = AssignorKind.STICKY;
         for (var kind : AssignorKind.values()) {
             wanted = votes.getOrDefault(kind, 0) > votes.getOrDefault(wanted, 0) ? kind : wanted;

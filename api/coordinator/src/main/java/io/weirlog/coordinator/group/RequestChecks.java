@@ -18,12 +18,12 @@ final class RequestChecks {
     /// What is wrong with the request, whatever the state of the group. [GroupIdChecks] validates the group id.
     Optional<GroupReply.Refused> problem(GroupRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
-            case GroupRequest.Join(var _, var member, var terms) ->
-                first(id("member id", member.value()), terms(terms));
+            case GroupRequest.Join(var _, var member, var metadata) ->
+                first(id("member id", member.value()), metadata(metadata));
             case GroupRequest.Heartbeat heartbeat ->
                 first(
                         id("member id", heartbeat.member().value()),
-                        heartbeat.terms().flatMap(this::terms));
+                        heartbeat.metadata().flatMap(this::metadata));
             case GroupRequest.Leave leave -> id("member id", leave.member().value());
             case GroupRequest.RemoveInstance(var _, var instance) -> id("instance id", instance.value());
             case GroupRequest.CommitOffsets commit -> commits(commit.offsets());
@@ -41,8 +41,8 @@ final class RequestChecks {
 
     private Optional<GroupReply.Refused> classic(ClassicRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
-            case ClassicRequest.Join(var _, var member, var _, var terms, var _, var _) ->
-                first(names(Optional.of(member), terms.instance()), terms(terms));
+            case ClassicRequest.Join(var _, var member, var _, var metadata, var _, var _) ->
+                first(names(Optional.of(member), metadata.instance()), metadata(metadata));
             case ClassicRequest.Sync sync -> names(sync.member());
             case ClassicRequest.Heartbeat heartbeat -> names(heartbeat.member());
             case ClassicRequest.Leave(var _, var leavers) -> atMost(config.membersMax(), "members", leavers);
@@ -73,14 +73,14 @@ final class RequestChecks {
     }
 
     /// Any rebalance timeout will do: the longest that there is counts for those beyond it.
-    private Optional<GroupReply.Refused> terms(ClassicMetadata terms) {
-        if (terms.bytes() > GroupConfig.CLASSIC_MEMBER_BYTES_MAX) {
+    private Optional<GroupReply.Refused> metadata(ClassicMetadata metadata) {
+        if (metadata.bytes() > GroupConfig.CLASSIC_MEMBER_BYTES_MAX) {
             return Optional.of(refused(
                     GroupError.LIMIT_REACHED,
                     "a member says at most %d bytes of itself, not %d"
-                            .formatted(GroupConfig.CLASSIC_MEMBER_BYTES_MAX, terms.bytes())));
+                            .formatted(GroupConfig.CLASSIC_MEMBER_BYTES_MAX, metadata.bytes())));
         }
-        return range("session timeout", terms.sessionMillis(), config.sessionMillisMin(), config.sessionMillisMax())
+        return range("session timeout", metadata.sessionMillis(), config.sessionMillisMin(), config.sessionMillisMax())
                 .map(problem -> refused(GroupError.INVALID_SESSION_TIMEOUT, problem.message()));
     }
 
@@ -115,14 +115,18 @@ final class RequestChecks {
                 && Character.getType(character) != Character.FORMAT;
     }
 
-    private Optional<GroupReply.Refused> terms(MemberMetadata terms) {
+    private Optional<GroupReply.Refused> metadata(MemberMetadata metadata) {
         return first(
-                terms.instance().flatMap(instance -> id("instance id", instance.value())),
-                label("client id", terms.clientId()),
-                label("rack", terms.rack()),
-                subscription(terms.subscription()),
-                range("session timeout", terms.sessionMillis(), config.sessionMillisMin(), config.sessionMillisMax()),
-                range("rebalance timeout", terms.rebalanceMillis(), 1, config.rebalanceMillisMax()));
+                metadata.instance().flatMap(instance -> id("instance id", instance.value())),
+                label("client id", metadata.clientId()),
+                label("rack", metadata.rack()),
+                subscription(metadata.subscription()),
+                range(
+                        "session timeout",
+                        metadata.sessionMillis(),
+                        config.sessionMillisMin(),
+                        config.sessionMillisMax()),
+                range("rebalance timeout", metadata.rebalanceMillis(), 1, config.rebalanceMillisMax()));
     }
 
     private static Optional<GroupReply.Refused> label(String what, String text) {

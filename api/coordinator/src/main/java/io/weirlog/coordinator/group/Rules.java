@@ -84,18 +84,18 @@ class Rules {
     }
 
     /// G4: a coordinator that was paused reads first what has come meanwhile.
-    boolean mayFence(Session session, MemberMetadata terms, long nowMillis) {
-        return session.look(terms, nowMillis);
+    boolean mayFence(Session session, MemberMetadata metadata, long nowMillis) {
+        return session.look(metadata, nowMillis);
     }
 
     /// G4: who is silent for longer than it said it would be, is gone.
-    boolean isSilentTooLong(long silentMillis, MemberMetadata terms) {
-        return silentMillis >= terms.sessionMillis();
+    boolean isSilentTooLong(long silentMillis, MemberMetadata metadata) {
+        return silentMillis >= metadata.sessionMillis();
     }
 
     /// G4: who keeps what others wait for, is gone.
-    boolean isRevokingTooLong(long revokingMillis, MemberMetadata terms) {
-        return revokingMillis >= terms.rebalanceMillis();
+    boolean isRevokingTooLong(long revokingMillis, MemberMetadata metadata) {
+        return revokingMillis >= metadata.rebalanceMillis();
     }
 
     /// G4: how long a group rests after its partitions were shared out. With each change the members that it

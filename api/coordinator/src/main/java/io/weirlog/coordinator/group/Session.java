@@ -60,27 +60,27 @@ final class Session {
     }
 
     /// When something has to be done about the member if nothing happens.
-    long dueAtMillis(MemberMetadata terms) {
-        var due = sessionExpiry.dueAtMillis(overdueAtMillis(terms), shorterMillis(terms));
+    long dueAtMillis(MemberMetadata metadata) {
+        var due = sessionExpiry.dueAtMillis(overdueAtMillis(metadata), shorterMillis(metadata));
         return waiter.isPresent() ? Math.min(due, waiter.get().untilMillis()) : due;
     }
 
     /// Looks for the member.
     ///
     /// @return whether its time is over
-    boolean look(MemberMetadata terms, long nowMillis) {
-        return sessionExpiry.look(overdueAtMillis(terms), shorterMillis(terms), nowMillis);
+    boolean look(MemberMetadata metadata, long nowMillis) {
+        return sessionExpiry.look(overdueAtMillis(metadata), shorterMillis(metadata), nowMillis);
     }
 
-    private long overdueAtMillis(MemberMetadata terms) {
-        var overdue = heardAtMillis + terms.sessionMillis();
+    private long overdueAtMillis(MemberMetadata metadata) {
+        var overdue = heardAtMillis + metadata.sessionMillis();
         for (var since : revokedAtMillis.values()) {
-            overdue = Math.min(overdue, since + terms.rebalanceMillis());
+            overdue = Math.min(overdue, since + metadata.rebalanceMillis());
         }
         return overdue;
     }
 
-    private static int shorterMillis(MemberMetadata terms) {
-        return Math.min(terms.sessionMillis(), terms.rebalanceMillis());
+    private static int shorterMillis(MemberMetadata metadata) {
+        return Math.min(metadata.sessionMillis(), metadata.rebalanceMillis());
     }
 }

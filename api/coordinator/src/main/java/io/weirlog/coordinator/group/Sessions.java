@@ -26,8 +26,8 @@ final class Sessions {
     }
 
     /// To be called whenever something in the member's session has changed.
-    void schedule(MemberKey member, MemberMetadata terms) {
-        get(member).ifPresent(session -> deadlines.set(member, session.dueAtMillis(terms)));
+    void schedule(MemberKey member, MemberMetadata metadata) {
+        get(member).ifPresent(session -> deadlines.set(member, session.dueAtMillis(metadata)));
     }
 
     OptionalLong nextMillis() {

@@ -129,17 +129,17 @@ final class ClassicBench {
         return new Call(machine.requestNumber());
     }
 
-    Call join(String member, IdSource source, ClassicMetadata terms) {
-        return ask(new ClassicRequest.Join(GROUP, new MemberId(member), source, terms, "", true));
+    Call join(String member, IdSource source, ClassicMetadata metadata) {
+        return ask(new ClassicRequest.Join(GROUP, new MemberId(member), source, metadata, "", true));
     }
 
     /// Joins for the first time, under a new id.
-    Call join(String member, ClassicMetadata terms) {
-        return join(member, IdSource.DRAWN, terms);
+    Call join(String member, ClassicMetadata metadata) {
+        return join(member, IdSource.DRAWN, metadata);
     }
 
-    Call joinAgain(String member, ClassicMetadata terms) {
-        return join(member, IdSource.CLIENT, terms);
+    Call joinAgain(String member, ClassicMetadata metadata) {
+        return join(member, IdSource.CLIENT, metadata);
     }
 
     static ClassicRequest.Ref ref(String member, int generation) {
@@ -188,9 +188,9 @@ final class ClassicBench {
     /// A stable group of these members, the first of which leads. Each is assigned its own name.
     ///
     /// @return its generation
-    int stable(Function<String, ClassicMetadata> terms, String... members) {
+    int stable(Function<String, ClassicMetadata> metadata, String... members) {
         var joins = Stream.of(members)
-                .map(member -> join(member, terms.apply(member)))
+                .map(member -> join(member, metadata.apply(member)))
                 .toList();
         machine.pass(3_000);
         var generation = joins.getFirst().joined().generation();

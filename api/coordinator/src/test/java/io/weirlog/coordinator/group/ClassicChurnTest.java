@@ -59,12 +59,12 @@ class ClassicChurnTest {
         }
 
         private void join() {
-            var terms = instance.map(name -> ClassicBench.named(name, "orders"))
+            var metadata = instance.map(name -> ClassicBench.named(name, "orders"))
                     .orElseGet(() -> ClassicBench.reads("orders"));
             var isNew = id.isEmpty();
             var named = isNew ? "m" + ++names : id;
             isMember = false;
-            call = Optional.of(bench.join(named, isNew ? IdSource.DRAWN_TO_CONFIRM : IdSource.CLIENT, terms));
+            call = Optional.of(bench.join(named, isNew ? IdSource.DRAWN_TO_CONFIRM : IdSource.CLIENT, metadata));
         }
 
         private void beat() {

@@ -251,9 +251,9 @@ class ClassicGroupTest {
     }
 
     private static ClassicMetadata patient() {
-        var terms = reads("orders");
+        var metadata = reads("orders");
         return new ClassicMetadata(
-                Optional.empty(), "", "", 10_000, 1_000_000, "consumer", terms.protocols(), terms.topics());
+                Optional.empty(), "", "", 10_000, 1_000_000, "consumer", metadata.protocols(), metadata.topics());
     }
 
     @Test

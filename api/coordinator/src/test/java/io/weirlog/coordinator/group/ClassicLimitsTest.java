@@ -23,10 +23,10 @@ class ClassicLimitsTest {
     private final ClassicBench bench = new ClassicBench(GroupConfig.DEFAULT);
 
     private static ClassicMetadata says(OpaqueBytes metadata) {
-        return terms(10_000, 10_000, metadata);
+        return metadata(10_000, 10_000, metadata);
     }
 
-    private static ClassicMetadata terms(int sessionMillis, int rebalanceMillis, OpaqueBytes metadata) {
+    private static ClassicMetadata metadata(int sessionMillis, int rebalanceMillis, OpaqueBytes metadata) {
         var protocols = List.of(new ClassicMetadata.Protocol("range", metadata));
         return new ClassicMetadata(
                 Optional.empty(), "app", "/10.0.0.1", sessionMillis, rebalanceMillis, "consumer", protocols, Set.of());
@@ -67,7 +67,8 @@ class ClassicLimitsTest {
         for (int session : List.of(-1, 0, 999, 1_800_001)) {
             assertEquals(
                     GroupError.INVALID_SESSION_TIMEOUT,
-                    bench.join("a", terms(session, 10_000, OpaqueBytes.EMPTY)).refused());
+                    bench.join("a", metadata(session, 10_000, OpaqueBytes.EMPTY))
+                            .refused());
         }
         assertEquals(
                 GroupError.INVALID_REQUEST,
@@ -83,7 +84,7 @@ class ClassicLimitsTest {
     /// Kafka Streams asked for the longest that there is.
     @Test
     void anyRebalanceTimeoutWillDo() {
-        bench.stable(_ -> terms(10_000, Integer.MAX_VALUE, OpaqueBytes.EMPTY), "a", "b");
+        bench.stable(_ -> metadata(10_000, Integer.MAX_VALUE, OpaqueBytes.EMPTY), "a", "b");
         bench.joinAgain("a", says(bytes("new")));
         bench.pass(GroupConfig.DEFAULT.rebalanceMillisMax(), 1, "b");
         assertEquals(State.COMPLETING_REBALANCE, bench.state(), "b is not waited for any longer");

@@ -4,8 +4,8 @@ import static io.weirlog.coordinator.group.ClassicBench.reads;
 import static io.weirlog.coordinator.group.ClassicBench.ref;
 import static io.weirlog.coordinator.group.GroupBench.GROUP;
 import static io.weirlog.coordinator.group.GroupBench.commit;
+import static io.weirlog.coordinator.group.GroupBench.metadata;
 import static io.weirlog.coordinator.group.GroupBench.orders;
-import static io.weirlog.coordinator.group.GroupBench.terms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -80,7 +80,8 @@ class ClassicOffsetsTest {
     void aGroupBelongsToOneKindOfMembersAtATime() {
         bench.stable("a");
         bench.commit(Optional.of(ref("a", 1)), 0, 5);
-        var join = new GroupRequest.Join(GROUP, new MemberId("g"), terms(Optional.empty(), Subscription.of("orders")));
+        var join =
+                new GroupRequest.Join(GROUP, new MemberId("g"), metadata(Optional.empty(), Subscription.of("orders")));
         bench.machine.assertRefused(GroupError.INCONSISTENT_PROTOCOL, join);
         bench.machine.assertRefused(GroupError.GROUP_NOT_EMPTY, commit(Optional.empty(), orders(0), 1, ""));
         bench.machine.assertRefused(GroupError.GROUP_NOT_EMPTY, new GroupRequest.DeleteGroup(GROUP, false));
@@ -191,7 +192,8 @@ class ClassicOffsetsTest {
         bench.stable("a");
         bench.commit(Optional.of(ref("a", 1)), 0, 5);
         bench.machine.failOver();
-        var join = new GroupRequest.Join(GROUP, new MemberId("g"), terms(Optional.empty(), Subscription.of("orders")));
+        var join =
+                new GroupRequest.Join(GROUP, new MemberId("g"), metadata(Optional.empty(), Subscription.of("orders")));
         bench.machine.assertRefused(GroupError.COORDINATOR_LOADING, join);
         bench.machine.assertRefused(GroupError.COORDINATOR_LOADING, new GroupRequest.DeleteGroup(GROUP, false));
         assertEquals(

@@ -20,16 +20,16 @@ class ClassicReturnTest {
 
     private final ClassicBench bench = new ClassicBench(GroupConfig.DEFAULT);
 
-    private static ClassicMetadata lasting(int sessionMillis, ClassicMetadata terms) {
+    private static ClassicMetadata lasting(int sessionMillis, ClassicMetadata metadata) {
         return new ClassicMetadata(
-                terms.instance(),
-                terms.clientId(),
-                terms.clientHost(),
+                metadata.instance(),
+                metadata.clientId(),
+                metadata.clientHost(),
                 sessionMillis,
-                terms.rebalanceMillis(),
-                terms.protocolType(),
-                terms.protocols(),
-                terms.topics());
+                metadata.rebalanceMillis(),
+                metadata.protocolType(),
+                metadata.protocols(),
+                metadata.topics());
     }
 
     /// The coordinator changes, and no member comes back.
@@ -126,8 +126,8 @@ class ClassicReturnTest {
         bench.stable("a", "b");
         bench.joinAgain("b", LONG);
         var records = bench.machine.log.size();
-        for (var terms : List.of(LONG, SHORT, LONG)) {
-            assertEquals(1, bench.joinAgain("b", terms).joined().generation());
+        for (var metadata : List.of(LONG, SHORT, LONG)) {
+            assertEquals(1, bench.joinAgain("b", metadata).joined().generation());
         }
         assertEquals(records, bench.machine.log.size());
     }
@@ -160,10 +160,10 @@ class ClassicReturnTest {
     /// The new coordinator does not know the instance ids of the former members.
     @Test
     void aStaticMemberThatRestartsDuringTheChangeWaitsAtMost45Seconds() {
-        var terms = lasting(VERY_LONG_MILLIS, named("a", "orders"));
-        bench.stable(_ -> terms, "a");
+        var metadata = lasting(VERY_LONG_MILLIS, named("a", "orders"));
+        bench.stable(_ -> metadata, "a");
         bench.machine.failOver();
-        var next = bench.join("a2", terms);
+        var next = bench.join("a2", metadata);
         bench.machine.pass(45_000 - 1);
         assertTrue(next.waits());
         bench.machine.pass(1);

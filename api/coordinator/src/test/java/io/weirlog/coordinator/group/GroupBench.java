@@ -86,7 +86,7 @@ final class GroupBench {
         return partitions;
     }
 
-    static MemberMetadata terms(Optional<String> instance, Subscription subscription) {
+    static MemberMetadata metadata(Optional<String> instance, Subscription subscription) {
         return new MemberMetadata(
                 instance.map(InstanceId::new), "test", "", subscription, 10_000, 20_000, AssignorKind.STICKY);
     }
@@ -175,7 +175,7 @@ final class GroupBench {
     GroupReply.Membership join(String name, Optional<String> instance) {
         return ask(
                 GroupReply.Membership.class,
-                new GroupRequest.Join(GROUP, member(name), terms(instance, Subscription.of("orders"))));
+                new GroupRequest.Join(GROUP, member(name), metadata(instance, Subscription.of("orders"))));
     }
 
     static GroupRequest.Heartbeat heartbeat(String name, int epoch, NavigableSet<TopicPartition> owned, long wait) {

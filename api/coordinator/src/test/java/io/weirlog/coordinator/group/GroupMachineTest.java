@@ -3,9 +3,9 @@ package io.weirlog.coordinator.group;
 import static io.weirlog.coordinator.group.GroupBench.GROUP;
 import static io.weirlog.coordinator.group.GroupBench.commit;
 import static io.weirlog.coordinator.group.GroupBench.heartbeat;
+import static io.weirlog.coordinator.group.GroupBench.metadata;
 import static io.weirlog.coordinator.group.GroupBench.orders;
 import static io.weirlog.coordinator.group.GroupBench.partitions;
-import static io.weirlog.coordinator.group.GroupBench.terms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -264,8 +264,8 @@ class GroupMachineTest {
 
     @Test
     void topicsAppearGrowAndVanish() {
-        var terms = terms(Optional.empty(), new Subscription(List.of("bills"), Optional.of("o.*s")));
-        var a = bench.ask(GroupReply.Membership.class, new GroupRequest.Join(GROUP, new MemberId("a"), terms));
+        var metadata = metadata(Optional.empty(), new Subscription(List.of("bills"), Optional.of("o.*s")));
+        var a = bench.ask(GroupReply.Membership.class, new GroupRequest.Join(GROUP, new MemberId("a"), metadata));
         assertEquals(partitions(0, 1, 2, 3), a.assigned());
         bench.result(commit("a", a.epoch(), 1, 5));
 
@@ -431,18 +431,18 @@ class GroupMachineTest {
 
     @Test
     void illegalNamesAndSubscriptionsAreRefused() {
-        var orders = terms(Optional.empty(), Subscription.of("orders"));
+        var orders = metadata(Optional.empty(), Subscription.of("orders"));
         for (var name : List.of("", " g", "g\n", "g\u0000", "x".repeat(250), "\u202eg")) {
             bench.assertRefused(
                     GroupError.INVALID_GROUP, new GroupRequest.Join(new GroupId(name), new MemberId("a"), orders));
             bench.assertRefused(GroupError.INVALID_REQUEST, new GroupRequest.Join(GROUP, new MemberId(name), orders));
         }
         for (var pattern : List.of("(", "a{1000}{1000}", "x".repeat(257), "(a{100}){100}", "(?<n>a)\\1")) {
-            var terms = terms(Optional.empty(), new Subscription(List.of(), Optional.of(pattern)));
+            var metadata = metadata(Optional.empty(), new Subscription(List.of(), Optional.of(pattern)));
             bench.assertRefused(
-                    GroupError.INVALID_SUBSCRIPTION, new GroupRequest.Join(GROUP, new MemberId("a"), terms));
+                    GroupError.INVALID_SUBSCRIPTION, new GroupRequest.Join(GROUP, new MemberId("a"), metadata));
         }
-        var nothing = terms(Optional.empty(), new Subscription(List.of(), Optional.empty()));
+        var nothing = metadata(Optional.empty(), new Subscription(List.of(), Optional.empty()));
         bench.assertRefused(GroupError.INVALID_SUBSCRIPTION, new GroupRequest.Join(GROUP, new MemberId("a"), nothing));
         assertEquals(List.of(), bench.log);
     }
@@ -453,7 +453,7 @@ class GroupMachineTest {
         var limited = new GroupBench(small, 1);
         limited.join("a");
         limited.join("b");
-        var orders = terms(Optional.empty(), Subscription.of("orders"));
+        var orders = metadata(Optional.empty(), Subscription.of("orders"));
         limited.assertRefused(GroupError.LIMIT_REACHED, new GroupRequest.Join(GROUP, new MemberId("c"), orders));
         var slow =
                 new MemberMetadata(Optional.empty(), "", "", Subscription.of("orders"), 30_001, 1, AssignorKind.STICKY);

@@ -1,8 +1,8 @@
 package io.weirlog.coordinator.group;
 
 import static io.weirlog.coordinator.group.GroupBench.member;
+import static io.weirlog.coordinator.group.GroupBench.metadata;
 import static io.weirlog.coordinator.group.GroupBench.orders;
-import static io.weirlog.coordinator.group.GroupBench.terms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +43,7 @@ class GroupMemoryTest {
     }
 
     private static GroupRequest join(String group, String member, Subscription subscription) {
-        return new GroupRequest.Join(new GroupId(group), member(member), terms(Optional.empty(), subscription));
+        return new GroupRequest.Join(new GroupId(group), member(member), metadata(Optional.empty(), subscription));
     }
 
     /// Sends requests as the user `shop` until one is refused, and returns how many were accepted.

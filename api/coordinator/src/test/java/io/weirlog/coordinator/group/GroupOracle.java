@@ -357,8 +357,8 @@ final class GroupOracle {
         var wanted = new TreeSet<TopicPartition>();
         var topics = new SubscribedTopics();
         topics.changed(sim.currentTopics());
-        for (var terms : group.orElseThrow().members().values()) {
-            for (var topic : topics.of(terms.subscription())) {
+        for (var metadata : group.orElseThrow().members().values()) {
+            for (var topic : topics.of(metadata.subscription())) {
                 for (int i = 0; i < sim.topic(topic).orElseThrow().partitions(); i++) {
                     wanted.add(new TopicPartition(topic, i));
                 }

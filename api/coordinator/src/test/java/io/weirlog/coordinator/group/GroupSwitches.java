@@ -141,18 +141,18 @@ final class GroupSwitches {
         }
 
         @Override
-        boolean mayFence(Session session, MemberMetadata terms, long nowMillis) {
-            return super.mayFence(session, terms, nowMillis) || bug == GroupBug.PAUSE_COUNTS_AS_SILENCE;
+        boolean mayFence(Session session, MemberMetadata metadata, long nowMillis) {
+            return super.mayFence(session, metadata, nowMillis) || bug == GroupBug.PAUSE_COUNTS_AS_SILENCE;
         }
 
         @Override
-        boolean isSilentTooLong(long silentMillis, MemberMetadata terms) {
-            return bug != GroupBug.NO_SESSION_TIMEOUT && super.isSilentTooLong(silentMillis, terms);
+        boolean isSilentTooLong(long silentMillis, MemberMetadata metadata) {
+            return bug != GroupBug.NO_SESSION_TIMEOUT && super.isSilentTooLong(silentMillis, metadata);
         }
 
         @Override
-        boolean isRevokingTooLong(long revokingMillis, MemberMetadata terms) {
-            return bug != GroupBug.NO_REBALANCE_TIMEOUT && super.isRevokingTooLong(revokingMillis, terms);
+        boolean isRevokingTooLong(long revokingMillis, MemberMetadata metadata) {
+            return bug != GroupBug.NO_REBALANCE_TIMEOUT && super.isRevokingTooLong(revokingMillis, metadata);
         }
     }
 }

@@ -202,7 +202,7 @@ final class SimClassicMember implements SimProcess {
             stage = Stage.ASKS;
             assignment = Optional.empty();
             var source = id.isPresent() ? IdSource.CLIENT : confirmsId ? IdSource.DRAWN_TO_CONFIRM : IdSource.DRAWN;
-            var terms = new ClassicMetadata(
+            var metadata = new ClassicMetadata(
                     instance,
                     "app",
                     "",
@@ -212,7 +212,7 @@ final class SimClassicMember implements SimProcess {
                     protocols,
                     topics);
             var join = new ClassicRequest.Join(
-                    GroupSim.GROUP, id.orElseGet(SimClassicMember.this::drawn), source, terms, "", skipsAssignment);
+                    GroupSim.GROUP, id.orElseGet(SimClassicMember.this::drawn), source, metadata, "", skipsAssignment);
             ask(join, JOIN_MILLIS_MAX, this::joined, this::joinSoon);
         }
 

@@ -187,7 +187,7 @@ final class SimMember implements SimProcess {
         }
 
         private GroupRequest request() {
-            var terms = new MemberMetadata(
+            var metadata = new MemberMetadata(
                     instance,
                     "",
                     "",
@@ -198,7 +198,7 @@ final class SimMember implements SimProcess {
                     sim.plan().rebalanceMillis(),
                     sim.plan().assignor());
             if (epoch == 0) {
-                return new GroupRequest.Join(GroupSim.GROUP, member, terms);
+                return new GroupRequest.Join(GroupSim.GROUP, member, metadata);
             }
             var wait = sim.random().nextBoolean() ? 600 : 0;
             return new GroupRequest.Heartbeat(

@@ -101,7 +101,7 @@ public final class DescribeQuorumHandler extends BrokerHandler<DescribeQuorumReq
 
     private ReplicaState state(Controller controller, DescribeQuorumResponse quorum) {
         var state = new ReplicaState().setReplicaId(controller.getNodeId()).setLogEndOffset(UNKNOWN);
-        var nowMillis = broker.means().clock().wallMillis();
+        var nowMillis = broker.dependencies().clock().wallMillis();
         if (controller.getNodeId() == quorum.getActiveNodeId()) {
             state.setLogEndOffset(quorum.getLogEnd())
                     .setLastFetchTimestamp(nowMillis)

@@ -114,7 +114,7 @@ public final class ConsumerGroupDescribeHandler
     }
 
     private static Member member(GroupReply.MemberDescription member, MetadataImage image) {
-        var metadata = member.terms();
+        var metadata = member.metadata();
         return new Member()
                 .setMemberId(member.member().value())
                 .setInstanceId(metadata.instance().map(InstanceId::value).orElse(null))

@@ -149,7 +149,7 @@ public final class ConsumerGroupHeartbeatHandler
     private static RuntimeException unknownMember(
             Collection<GroupReply.MemberDescription> members, Optional<InstanceId> instance) {
         var isReplaced = instance.isPresent()
-                && members.stream().anyMatch(one -> one.terms().instance().equals(instance));
+                && members.stream().anyMatch(one -> one.metadata().instance().equals(instance));
         return isReplaced
                 ? Errors.FENCED_INSTANCE_ID.exception("another process has joined under the same instance id")
                 : Errors.UNKNOWN_MEMBER_ID.exception("the group has no such member: join again");

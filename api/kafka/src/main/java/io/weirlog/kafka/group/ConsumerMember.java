@@ -25,7 +25,7 @@ record ConsumerMember(
         var current = member.current();
         var assigned = current.assigned().navigableKeySet();
         return new ConsumerMember(
-                member.terms(),
+                member.metadata(),
                 current.epoch(),
                 assigned,
                 union(assigned, current.revoking().navigableKeySet()));

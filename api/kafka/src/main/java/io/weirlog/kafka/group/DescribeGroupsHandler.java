@@ -113,18 +113,18 @@ public final class DescribeGroupsHandler extends GroupHandler<DescribeGroupsRequ
     }
 
     private static DescribedGroupMember member(ClassicReply.MemberDescription member) {
-        var metadata = member.terms();
+        var metadata = member.metadata();
         return new DescribedGroupMember()
                 .setMemberId(member.member().value())
                 .setGroupInstanceId(metadata.instance().map(InstanceId::value).orElse(null))
                 .setClientId(metadata.clientId())
                 .setClientHost(metadata.clientHost().isEmpty() ? "" : "/" + metadata.clientHost())
-                .setMemberMetadata(member.metadata().toArray())
+                .setMemberMetadata(member.protocolMetadata().toArray())
                 .setMemberAssignment(member.assignment().toArray());
     }
 
     private static DescribedGroupMember member(GroupReply.MemberDescription member, MetadataImage image) {
-        var metadata = member.terms();
+        var metadata = member.metadata();
         var subscription = new Subscription(metadata.subscription().topics());
         var assignment = new Assignment(named(member.current().assigned().keySet(), image));
         return new DescribedGroupMember()

@@ -35,8 +35,8 @@ public abstract class GroupHandler<Q extends ApiMessage, R extends ApiMessage> e
             int maxVersion,
             BiFunction<R, Short, AbstractResponse> wrapper) {
         super(broker, key, minVersion, maxVersion, wrapper);
-        this.groups =
-                new GroupCalls(broker.entries().groups(), topics, broker.means().executor());
+        this.groups = new GroupCalls(
+                broker.entries().groups(), topics, broker.dependencies().executor());
     }
 
     /// A client that has just reset its member id may send the empty one. It joins again after this error.

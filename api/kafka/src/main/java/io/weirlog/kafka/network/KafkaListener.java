@@ -57,9 +57,9 @@ public final class KafkaListener implements ClientListener {
             LoginSession.Dependencies login) {
         /// @param mode whether clients have to log in
         public static Dependencies of(ServedBroker broker, HandlerRegistry apis, AuthMode mode) {
-            var means = broker.means();
+            var means = broker.dependencies();
             var login = new LoginSession.Dependencies(
-                    broker.logins(), mode, () -> broker.topics().image().access(), means.clock());
+                    broker.authenticator(), mode, () -> broker.topics().image().access(), means.clock());
             var meters = new PortMeters(apis, means.requests(), means.meters(), broker.listener());
             return new Dependencies(broker.listener(), apis, means.executor(), meters, login);
         }

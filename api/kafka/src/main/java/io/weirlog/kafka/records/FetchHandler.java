@@ -45,7 +45,10 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         this.sources =
                 new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics));
         this.means = new PendingFetch.Means(
-                entries.partitions(), broker.means().executor(), broker.means().timers(), oneDisk);
+                entries.partitions(),
+                broker.dependencies().executor(),
+                broker.dependencies().timers(),
+                oneDisk);
         this.throttle = broker.throttle();
         this.bytesMax = broker.config().limits().maxFetchBytes();
     }

@@ -62,7 +62,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         declares(Operation.WRITE, ResourceType.TOPIC);
         declares(Operation.WRITE, ResourceType.TRANSACTIONAL_ID);
         this.appends = broker.entries().appends();
-        this.clock = broker.means().clock();
+        this.clock = broker.dependencies().clock();
         this.batchBytesMax = batchBytesMax(broker.config(), topics);
     }
 

@@ -37,7 +37,7 @@ public final class ListTransactionsHandler
     public ListTransactionsHandler(ServedBroker broker) {
         super(broker, ApiKeys.LIST_TRANSACTIONS, 0, 2, (data, _) -> new ListTransactionsResponse(data));
         declares(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID);
-        this.clock = broker.means().clock();
+        this.clock = broker.dependencies().clock();
     }
 
     @Override

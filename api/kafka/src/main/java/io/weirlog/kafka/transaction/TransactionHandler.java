@@ -41,7 +41,7 @@ abstract class TransactionHandler<Q extends ApiMessage, R extends ApiMessage> ex
             BiFunction<R, Short, AbstractResponse> wrapper) {
         super(broker, key, minVersion, maxVersion, wrapper);
         this.transactions = broker.entries().transactions();
-        this.executor = broker.means().executor();
+        this.executor = broker.dependencies().executor();
     }
 
     static Producer producer(long id, short epoch) {

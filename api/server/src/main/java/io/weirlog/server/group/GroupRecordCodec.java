@@ -45,8 +45,8 @@ public final class GroupRecordCodec {
         return switch (record) { // No default: a new record must not compile until it is encoded.
             case GroupRecord.GroupChanged(var _, var meta) -> encoded(key.setGroup(self()), value(meta));
             case GroupRecord.GroupRemoved _ -> tombstone(key.setGroup(self()));
-            case GroupRecord.MemberChanged(var _, var member, var terms) ->
-                encoded(key.setMember(key(member)), value(terms));
+            case GroupRecord.MemberChanged(var _, var member, var metadata) ->
+                encoded(key.setMember(key(member)), value(metadata));
             case GroupRecord.MemberRemoved(var _, var member) -> tombstone(key.setMember(key(member)));
             case GroupRecord.TargetChanged(var _, var member, var partitions) ->
                 encoded(key.setTarget(key(member)), GroupPartitions.target(partitions));
@@ -87,7 +87,7 @@ public final class GroupRecordCodec {
             case GROUP -> new GroupRecord.GroupChanged(group, meta(io.weirlog.storage.v1.GroupRecord.parseFrom(value)));
             case MEMBER ->
                 new GroupRecord.MemberChanged(
-                        group, member(key.getMember()), terms(GroupMemberRecord.parseFrom(value)));
+                        group, member(key.getMember()), metadata(GroupMemberRecord.parseFrom(value)));
             case TARGET -> new GroupRecord.TargetChanged(group, member(key.getTarget()), GroupPartitions.target(value));
             case CURRENT ->
                 new GroupRecord.CurrentChanged(group, member(key.getCurrent()), GroupPartitions.current(value));
@@ -231,20 +231,20 @@ public final class GroupRecordCodec {
                 record.getUser());
     }
 
-    private static GroupMemberRecord value(MemberMetadata terms) {
+    private static GroupMemberRecord value(MemberMetadata metadata) {
         var record = GroupMemberRecord.newBuilder()
-                .setClientId(terms.clientId())
-                .setRack(terms.rack())
-                .addAllTopics(terms.subscription().topics())
-                .setSessionTimeoutMillis(terms.sessionMillis())
-                .setRebalanceTimeoutMillis(terms.rebalanceMillis())
-                .setAssignor(assignor(terms.assignor()));
-        terms.instance().ifPresent(instance -> record.setInstanceId(instance.value()));
-        terms.subscription().pattern().ifPresent(record::setTopicPattern);
+                .setClientId(metadata.clientId())
+                .setRack(metadata.rack())
+                .addAllTopics(metadata.subscription().topics())
+                .setSessionTimeoutMillis(metadata.sessionMillis())
+                .setRebalanceTimeoutMillis(metadata.rebalanceMillis())
+                .setAssignor(assignor(metadata.assignor()));
+        metadata.instance().ifPresent(instance -> record.setInstanceId(instance.value()));
+        metadata.subscription().pattern().ifPresent(record::setTopicPattern);
         return record.build();
     }
 
-    private static MemberMetadata terms(GroupMemberRecord record) throws MalformedRecordException {
+    private static MemberMetadata metadata(GroupMemberRecord record) throws MalformedRecordException {
         return new MemberMetadata(
                 record.hasInstanceId() ? Optional.of(new InstanceId(record.getInstanceId())) : Optional.empty(),
                 record.getClientId(),

@@ -38,12 +38,13 @@ public record ServedBroker(
         TopicLookup topics,
         Entries entries,
         Bounds bounds,
-        Authenticator logins,
-        Authorizer guard,
-        Means means) {
+        Authenticator authenticator,
+        Authorizer authorizer,
+        Dependencies dependencies) {
     /// The same broker for one of the protocol's ports.
     public ServedBroker at(String otherListener) {
-        return new ServedBroker(otherListener, config, facts, topics, entries, bounds, logins, guard, means);
+        return new ServedBroker(
+                otherListener, config, facts, topics, entries, bounds, authenticator, authorizer, dependencies);
     }
 
     /// Says how long a client's next request has to wait.
@@ -86,7 +87,7 @@ public record ServedBroker(
     /// @param requests measures what clients ask for
     /// @param network the threads of connections
     /// @param tls secures connections, with certificates that are read again when they change; empty if TLS is off
-    public record Means(
+    public record Dependencies(
             Executor executor,
             ScheduledExecutorService timers,
             ReplicationClock clock,

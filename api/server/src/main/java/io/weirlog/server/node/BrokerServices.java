@@ -284,7 +284,7 @@ final class BrokerServices implements AutoCloseable {
                                     connections, RequestMemory.ofTheTransport(config.limits()), memory, quotas),
                             access.authenticator(),
                             access.authorizer(),
-                            new ServedBroker.Means(
+                            new ServedBroker.Dependencies(
                                     executor,
                                     relay.timers(),
                                     ReplicationClock.SYSTEM,
@@ -348,7 +348,7 @@ final class BrokerServices implements AutoCloseable {
     private void openPorts(ClientProtocols.Protocol protocol, ServedBroker served) throws NodeStartException {
         var module = protocol.module();
         // All ports of a protocol share this memory.
-        served.means().requests().measure(module.name(), served.bounds().requests()::bytesInUse);
+        served.dependencies().requests().measure(module.name(), served.bounds().requests()::bytesInUse);
         for (var port : protocol.ports()) {
             var opened = open(port, address -> module.open(address, served.at(port.listener())));
             LOG.info("{} is {}", port.title(), endpoint(port, opened));

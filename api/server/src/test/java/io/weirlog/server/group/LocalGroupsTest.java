@@ -136,10 +136,10 @@ class LocalGroupsTest {
                 Optional.empty(),
                 Optional.of(new GroupRequest.Transaction(3, 1)));
         assertEquals(DONE, ask(pending));
-        var terms = new MemberMetadata(
+        var metadata = new MemberMetadata(
                 Optional.empty(), "test", "", Subscription.of("orders"), 10_000, 20_000, AssignorKind.STICKY);
         var member = assertInstanceOf(
-                GroupReply.Membership.class, given(new GroupRequest.Join(group, new MemberId("m"), terms)));
+                GroupReply.Membership.class, given(new GroupRequest.Join(group, new MemberId("m"), metadata)));
         var commit = CommitOffsetsRequest.newBuilder()
                 .setGroupId("readers")
                 .setMemberId("m")

@@ -22,7 +22,7 @@ final class ConsumerAssignments {
 
     /// The assigned partitions that exist. Empty for other protocol types, and for bytes of another form.
     static NavigableSet<TopicPartition> of(ClassicReply.MemberDescription member, MetadataImage image) {
-        if (!member.terms().protocolType().equals(PROTOCOL_TYPE)
+        if (!member.metadata().protocolType().equals(PROTOCOL_TYPE)
                 || member.assignment().size() == 0) {
             return new TreeSet<>();
         }

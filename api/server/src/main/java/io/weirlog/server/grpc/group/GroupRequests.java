@@ -54,23 +54,23 @@ public final class GroupRequests {
         }
         if (request.getMemberEpoch() == 0) {
             return request.hasSubscription()
-                    ? read(new GroupRequest.Join(group, member, terms(request.getSubscription(), instance)))
+                    ? read(new GroupRequest.Join(group, member, metadata(request.getSubscription(), instance)))
                     : wrong("who joins (`member_epoch` 0) must say with `subscription` what it wants to read");
         }
-        var terms = request.hasSubscription()
-                ? Optional.of(terms(request.getSubscription(), instance))
+        var metadata = request.hasSubscription()
+                ? Optional.of(metadata(request.getSubscription(), instance))
                 : Optional.<MemberMetadata>empty();
         return read(new GroupRequest.Heartbeat(
                 group,
                 member,
                 request.getMemberEpoch(),
                 instance,
-                terms,
+                metadata,
                 GroupTopics.known(request.getOwnedList(), image),
                 Math.max(0, millis(request.getMaxWait()))));
     }
 
-    private static MemberMetadata terms(MemberSubscription subscription, Optional<InstanceId> instance) {
+    private static MemberMetadata metadata(MemberSubscription subscription, Optional<InstanceId> instance) {
         return new MemberMetadata(
                 instance,
                 subscription.getClientId(),

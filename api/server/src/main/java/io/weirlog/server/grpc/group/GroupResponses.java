@@ -209,19 +209,19 @@ final class GroupResponses {
     }
 
     private static GroupMember member(GroupReply.MemberDescription member, MetadataImage image) {
-        var terms = member.terms();
+        var metadata = member.metadata();
         var subscription = MemberSubscription.newBuilder()
-                .addAllTopics(terms.subscription().topics())
-                .setClientId(terms.clientId())
-                .setRack(terms.rack())
-                .setSessionTimeout(duration(terms.sessionMillis()))
-                .setRebalanceTimeout(duration(terms.rebalanceMillis()))
-                .setAssignor(assignor(terms.assignor()));
-        terms.subscription().pattern().ifPresent(subscription::setTopicPattern);
+                .addAllTopics(metadata.subscription().topics())
+                .setClientId(metadata.clientId())
+                .setRack(metadata.rack())
+                .setSessionTimeout(duration(metadata.sessionMillis()))
+                .setRebalanceTimeout(duration(metadata.rebalanceMillis()))
+                .setAssignor(assignor(metadata.assignor()));
+        metadata.subscription().pattern().ifPresent(subscription::setTopicPattern);
         return GroupMember.newBuilder()
                 .setMemberId(member.member().value())
                 .setInstanceId(
-                        terms.instance().map(instance -> instance.value()).orElse(""))
+                        metadata.instance().map(instance -> instance.value()).orElse(""))
                 .setMemberEpoch(member.current().epoch())
                 .setSubscription(subscription)
                 .addAllAssigned(GroupTopics.messages(member.current().assigned().keySet(), image))
@@ -234,18 +234,18 @@ final class GroupResponses {
     /// A member of a classic group, as far as this API has words for it.
     private static GroupMember member(
             ClassicReply.MemberDescription member, int generation, List<TopicPartitions> assigned) {
-        var terms = member.terms();
+        var metadata = member.metadata();
         return GroupMember.newBuilder()
                 .setMemberId(member.member().value())
-                .setInstanceId(terms.instance().map(InstanceId::value).orElse(""))
+                .setInstanceId(metadata.instance().map(InstanceId::value).orElse(""))
                 .setMemberEpoch(generation)
                 .addAllAssigned(assigned)
                 .addAllTarget(assigned)
                 .setSubscription(MemberSubscription.newBuilder()
-                        .addAllTopics(terms.topics())
-                        .setClientId(terms.clientId())
-                        .setSessionTimeout(duration(terms.sessionMillis()))
-                        .setRebalanceTimeout(duration(terms.rebalanceMillis())))
+                        .addAllTopics(metadata.topics())
+                        .setClientId(metadata.clientId())
+                        .setSessionTimeout(duration(metadata.sessionMillis()))
+                        .setRebalanceTimeout(duration(metadata.rebalanceMillis())))
                 .setSilentFor(duration(member.silentMillis()))
                 .build();
     }

@@ -17,7 +17,7 @@ import io.weirlog.v1.TransactionServiceGrpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The services as other brokers call them: only this broker's own coordinators and partitions answer.
+/// The transaction services as other brokers call them. Only this broker's own coordinators and partitions answer.
 record TransactionCoordinatorApi(
         CoordinatorCalls<TransactionRequest, TransactionReply> calls,
         TransactionListing listing,

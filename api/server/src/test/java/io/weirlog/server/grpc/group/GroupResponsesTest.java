@@ -43,7 +43,7 @@ class GroupResponsesTest {
     void classicMembersAreDescribed() {
         machine.step(new GroupEvent.Loaded(new Moment(1_000, 1_000)));
         machine.step(new GroupEvent.TopicsChanged(new Moment(1_000, 1_000), new Topics(1, Map.of())));
-        var terms = new ClassicMetadata(
+        var metadata = new ClassicMetadata(
                 Optional.of(new InstanceId("host-1")),
                 "app",
                 "/10.0.0.1",
@@ -53,7 +53,7 @@ class GroupResponsesTest {
                 List.of(new ClassicMetadata.Protocol("range", OpaqueBytes.EMPTY)),
                 Set.of("orders"));
         ask(new GroupRequest.Classic(
-                new ClassicRequest.Join(GROUP, MEMBER, ClassicRequest.IdSource.DRAWN, terms, "", true)));
+                new ClassicRequest.Join(GROUP, MEMBER, ClassicRequest.IdSource.DRAWN, metadata, "", true)));
 
         var described = GroupResponses.described(
                 ask(new GroupRequest.DescribeGroup(GROUP)).reply(), Leader.getDefaultInstance(), MetadataImage.EMPTY);
