@@ -10,6 +10,8 @@ import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.grpc.Rpc;
+import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AclAuthorizer;
@@ -98,7 +100,7 @@ public final class AccessControl implements AutoCloseable {
 
     /// Fails if nobody has said what a method of these services takes.
     public static void requireRows(Collection<ServerServiceDefinition> services) {
-        var known = RpcRights.table().stream().map(Rpc::method).collect(Collectors.toSet());
+        var known = RpcTable.table().stream().map(Rpc::method).collect(Collectors.toSet());
         for (var service : services) {
             for (var method : service.getMethods()) {
                 var name = method.getMethodDescriptor().getFullMethodName();

@@ -10,6 +10,8 @@ import io.grpc.ServerInterceptor;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.AbortableCall;
+import io.weirlog.server.grpc.Rpc;
+import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AccessProblems;
@@ -42,7 +44,7 @@ final class AuthInterceptor implements ServerInterceptor {
     private static final RequiredPermission SOMEBODY = new RequiredPermission.Identity();
 
     private final Map<String, Rpc> table =
-            RpcRights.table().stream().collect(Collectors.toUnmodifiableMap(Rpc::method, Function.identity()));
+            RpcTable.table().stream().collect(Collectors.toUnmodifiableMap(Rpc::method, Function.identity()));
     private final BrokerAuthenticator authenticator;
     private final AclAuthorizer authorizer;
     private final Supplier<MetadataImage> metadata;

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.auth;
 
 import io.grpc.Status;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.security.AccessProblems;
 import io.weirlog.server.security.AclAuthorizer;
 import io.weirlog.server.security.AuditLog;

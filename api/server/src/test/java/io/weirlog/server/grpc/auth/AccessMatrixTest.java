@@ -16,6 +16,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.weirlog.server.grpc.Rpc;
+import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
@@ -131,7 +133,7 @@ class AccessMatrixTest {
     void eachMethodTakesWhatTheDocumentationSays() throws Exception {
         var rows = documented();
         assertEquals(
-                RpcRights.table().stream().collect(Collectors.toMap(Rpc::shortName, Rpc::words, (a, _) -> a)),
+                RpcTable.table().stream().collect(Collectors.toMap(Rpc::shortName, Rpc::words, (a, _) -> a)),
                 rows,
                 "docs/security.md has: | `Service.Method` | what it takes |");
         try (var node = new Callers(Callers.setup(folder, "on").start())) {
@@ -233,7 +235,7 @@ class AccessMatrixTest {
     void everyMethodHasARow() {
         assertEquals(
                 METHODS.keySet().stream().sorted().toList(),
-                RpcRights.table().stream()
+                RpcTable.table().stream()
                         .map(Rpc::method)
                         .filter(method -> !method.contains("v1alpha"))
                         .sorted()

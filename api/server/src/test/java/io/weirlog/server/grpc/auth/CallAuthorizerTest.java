@@ -14,6 +14,7 @@ import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AclAuthorizer;
 import io.weirlog.server.security.AuditLog;
@@ -50,7 +51,7 @@ class CallAuthorizerTest {
                 new DenialRecorder(new SimpleMeterRegistry(), auditLog));
         var method = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
         var callAuthorizer = new CallAuthorizer(
-                RpcRights.table().stream()
+                RpcTable.table().stream()
                         .filter(rpc -> rpc.method().equals(method))
                         .findFirst()
                         .orElseThrow(),

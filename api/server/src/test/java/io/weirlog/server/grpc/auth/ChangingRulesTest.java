@@ -23,6 +23,7 @@ import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.CertificateRule;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.AbortableCall;
+import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AclAuthorizer;
@@ -87,7 +88,7 @@ class ChangingRulesTest {
 
     private static CallAuthorizer callAuthorizer(
             MethodDescriptor<?, ?> method, Authentication authentication, AclAuthorizer authorizer) {
-        var rpc = RpcRights.table().stream()
+        var rpc = RpcTable.table().stream()
                 .filter(row -> row.method().equals(method.getFullMethodName()))
                 .findFirst()
                 .orElseThrow();

@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.auth;
+package io.weirlog.server.grpc;
 
 import static io.weirlog.metadata.access.Operation.ALTER;
 import static io.weirlog.metadata.access.Operation.DELETE;
@@ -6,9 +6,9 @@ import static io.weirlog.metadata.access.Operation.DESCRIBE;
 import static io.weirlog.metadata.access.Operation.IDEMPOTENT_WRITE;
 import static io.weirlog.metadata.access.Operation.READ;
 import static io.weirlog.metadata.access.Operation.WRITE;
-import static io.weirlog.server.grpc.auth.RpcRights.all;
-import static io.weirlog.server.grpc.auth.RpcRights.identity;
-import static io.weirlog.server.grpc.auth.RpcRights.topics;
+import static io.weirlog.server.grpc.RpcTable.all;
+import static io.weirlog.server.grpc.RpcTable.identity;
+import static io.weirlog.server.grpc.RpcTable.topics;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// What methods take that write, read, and keep what groups and transactions are at: as in Kafka.
-final class DataRights {
+final class DataRpcs {
     private static final String OWN = "WRITE transactional id";
     /// Asked for with each append on a stream.
     private static final List<RequiredPermission> WRITE_SOME =
@@ -44,14 +44,14 @@ final class DataRights {
             .flatMap(rows -> rows)
             .toList();
 
-    private DataRights() {}
+    private DataRpcs() {}
 
     private static Stream<Rpc> producer() {
         return Stream.of(
                 Rpc.reading(
                         ProducerServiceGrpc.getAppendMethod(),
                         "WRITE topic; with a transaction, WRITE transactional id",
-                        DataRights::append),
+                        DataRpcs::append),
                 // Each append is judged by itself, by the stream: one that is refused does not end it.
                 Rpc.reading(
                         ProducerServiceGrpc.getProduceMethod(),
@@ -87,7 +87,7 @@ final class DataRights {
                 Rpc.reading(
                         ConsumerServiceGrpc.getConsumeMethod(),
                         "READ topic for each; with a group, READ group; by pattern, READ every topic with its prefix",
-                        DataRights::consume),
+                        DataRpcs::consume),
                 Rpc.reading(
                         ConsumerServiceGrpc.getListOffsetsMethod(),
                         "DESCRIBE topic for each",
@@ -127,7 +127,7 @@ final class DataRights {
                 Rpc.reading(
                         GroupsServiceGrpc.getHeartbeatMethod(),
                         "READ group, DESCRIBE topic for each; by pattern, DESCRIBE every topic with its prefix",
-                        DataRights::heartbeat),
+                        DataRpcs::heartbeat),
                 Rpc.reading(
                         GroupsServiceGrpc.getLeaveMethod(),
                         "READ group",
@@ -214,7 +214,7 @@ final class DataRights {
                         TransactionServiceGrpc.getWriteMethod(),
                         Rpc.Kind.READING,
                         "WRITE topic for each; with offsets, READ group and READ topic for each",
-                        DataRights::write),
+                        DataRpcs::write),
                 Rpc.reading(
                         TransactionServiceGrpc.getInitTransactionsMethod(),
                         OWN,

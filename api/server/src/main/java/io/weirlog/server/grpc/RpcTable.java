@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.auth;
+package io.weirlog.server.grpc;
 
 import static io.weirlog.metadata.access.Operation.ALTER;
 import static io.weirlog.metadata.access.Operation.ALTER_CONFIGS;
@@ -25,19 +25,19 @@ import java.util.stream.Stream;
 
 /// What each method takes, as `docs/security.md` tells it: one table, which the door reads. A method without a row here
 /// is served to nobody, and a test finds it.
-final class RpcRights {
+public final class RpcTable {
     private static final String OLDER_REFLECTION = "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
     private static final String LOGIN = "a login";
     private static final List<RequiredPermission> IDENTITY = List.of(new RequiredPermission.Identity());
 
     private static final List<Rpc> TABLE = Stream.of(
-                    DataRights.ROWS.stream(), topics(), cluster(), quorum(), access(), explanations(), tools())
+                    DataRpcs.ROWS.stream(), topics(), cluster(), quorum(), access(), explanations(), tools())
             .flatMap(Function.identity())
             .toList();
 
-    private RpcRights() {}
+    private RpcTable() {}
 
-    static List<Rpc> table() {
+    public static List<Rpc> table() {
         return TABLE;
     }
 

@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.auth;
+package io.weirlog.server.grpc;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -13,8 +13,9 @@ import java.util.function.Function;
 ///
 /// @param words the same for people, as in `docs/security.md`
 /// @param needs of one request, all of them; topics that it names by their ids alone are looked up in the image
-record Rpc(String method, Kind kind, String words, BiFunction<Message, MetadataImage, List<RequiredPermission>> needs) {
-    enum Kind {
+public record Rpc(
+        String method, Kind kind, String words, BiFunction<Message, MetadataImage, List<RequiredPermission>> needs) {
+    public enum Kind {
         /// Served without asking who calls.
         OPEN,
         READING,
@@ -43,11 +44,11 @@ record Rpc(String method, Kind kind, String words, BiFunction<Message, MetadataI
     }
 
     /// @param request as its service gets it: batches come beside the message
-    List<RequiredPermission> needs(Object request, MetadataImage image) {
+    public List<RequiredPermission> needs(Object request, MetadataImage image) {
         return needs.apply(message(request), image);
     }
 
-    static Message message(Object request) {
+    public static Message message(Object request) {
         return switch (request) {
             case Framed<?> framed -> (Message) framed.message();
             case Message message -> message;
@@ -56,11 +57,11 @@ record Rpc(String method, Kind kind, String words, BiFunction<Message, MetadataI
     }
 
     /// "ProducerService.Append"
-    String shortName() {
+    public String shortName() {
         return shortName(method);
     }
 
-    static String shortName(String method) {
+    public static String shortName(String method) {
         return method.substring(method.lastIndexOf('.', method.indexOf('/')) + 1)
                 .replace('/', '.');
     }
