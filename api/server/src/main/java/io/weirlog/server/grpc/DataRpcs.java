@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.security.RequiredPermission;
@@ -51,7 +52,7 @@ final class DataRpcs {
                 Rpc.reading(
                         ProducerServiceGrpc.getAppendMethod(),
                         "WRITE topic; with a transaction, WRITE transactional id",
-                        DataRpcs::append),
+                        DataRpcs::append).withoutHttp().counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
                 // Each append is judged by itself, by the stream: one that is refused does not end it.
                 Rpc.reading(
                         ProducerServiceGrpc.getProduceMethod(),
@@ -62,7 +63,7 @@ final class DataRpcs {
                         "WRITE some topic, or IDEMPOTENT_WRITE cluster",
                         _ -> List.of(new RequiredPermission.Either(
                                 new RequiredPermission.Some(WRITE, ResourceType.TOPIC),
-                                RequiredPermission.cluster(IDEMPOTENT_WRITE)))));
+                                RequiredPermission.cluster(IDEMPOTENT_WRITE)))).withoutHttp());
     }
 
     private static List<RequiredPermission> append(AppendRequest request) {
@@ -83,12 +84,12 @@ final class DataRpcs {
                         ConsumerServiceGrpc.getFetchMethod(),
                         "READ topic for each",
                         request -> topics(
-                                READ, request.getPartitionsList().stream().map(each -> each.getTopic()))),
+                                READ, request.getPartitionsList().stream().map(each -> each.getTopic()))).withoutHttp().counting(QuotaKey.BYTES_READ_PER_SECOND),
                 Rpc.reading(
                         ConsumerServiceGrpc.getConsumeMethod(),
                         "READ topic for each; with a group, READ group; by pattern, READ every topic with its prefix",
                         DataRpcs::consume),
-                Rpc.reading(
+                Rpc.monitoring(
                         ConsumerServiceGrpc.getListOffsetsMethod(),
                         "DESCRIBE topic for each",
                         request -> topics(
@@ -142,7 +143,7 @@ final class DataRpcs {
                                 transaction(request.getTransaction().getTransactionalId()))),
                 Rpc.of(
                         GroupsServiceGrpc.getFetchOffsetsMethod(),
-                        Rpc.Kind.READING,
+                        Rpc.Kind.MONITORING,
                         "DESCRIBE group, DESCRIBE topic for each",
                         (request, image) -> all(
                                 List.of(RequiredPermission.group(DESCRIBE, request.getGroupId())),
@@ -161,9 +162,9 @@ final class DataRpcs {
 
     private static Stream<Rpc> groups() {
         return Stream.of(
-                Rpc.reading(
+                Rpc.monitoring(
                         GroupsServiceGrpc.getListGroupsMethod(), "a login; DESCRIBE group for each", _ -> identity()),
-                Rpc.reading(
+                Rpc.monitoring(
                         GroupsServiceGrpc.getDescribeGroupMethod(),
                         "DESCRIBE group; DESCRIBE topic for each offset",
                         request -> List.of(RequiredPermission.group(DESCRIBE, request.getGroupId()))),
@@ -214,7 +215,7 @@ final class DataRpcs {
                         TransactionServiceGrpc.getWriteMethod(),
                         Rpc.Kind.READING,
                         "WRITE topic for each; with offsets, READ group and READ topic for each",
-                        DataRpcs::write),
+                        DataRpcs::write).counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
                 Rpc.reading(
                         TransactionServiceGrpc.getInitTransactionsMethod(),
                         OWN,
@@ -223,11 +224,11 @@ final class DataRpcs {
                         TransactionServiceGrpc.getEndTransactionMethod(),
                         OWN,
                         request -> List.of(RequiredPermission.transactionalId(WRITE, request.getTransactionalId()))),
-                Rpc.reading(
+                Rpc.monitoring(
                         TransactionServiceGrpc.getListTransactionsMethod(),
                         "a login; DESCRIBE transactional id for each",
                         _ -> identity()),
-                Rpc.reading(
+                Rpc.monitoring(
                         TransactionServiceGrpc.getDescribeTransactionMethod(),
                         "DESCRIBE transactional id; DESCRIBE topic for each partition",
                         request -> List.of(RequiredPermission.transactionalId(DESCRIBE, request.getTransactionalId()))),

@@ -13,15 +13,10 @@ import io.grpc.inprocess.InProcessSocketAddress;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.Throttle;
-import io.weirlog.v1.AccessServiceGrpc;
-import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Payload;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
@@ -33,21 +28,8 @@ public final class QuotaInterceptor implements ServerInterceptor {
     /// Milliseconds.
     static final Metadata.Key<String> TOLD = Metadata.Key.of("weirlog-throttle-ms", Metadata.ASCII_STRING_MARSHALLER);
 
-    private static final List<QuotaKey> OF_ALL = List.of(QuotaKey.REQUESTS_PER_SECOND);
-    private static final List<QuotaKey> OF_WRITERS =
-            List.of(QuotaKey.REQUESTS_PER_SECOND, QuotaKey.BYTES_WRITTEN_PER_SECOND);
-    private static final List<QuotaKey> OF_READERS =
-            List.of(QuotaKey.REQUESTS_PER_SECOND, QuotaKey.BYTES_READ_PER_SECOND);
-    /// The quotas of methods with records.
-    private static final Map<String, List<QuotaKey>> QUOTAS = Map.of(
-            ProducerServiceGrpc.getAppendMethod().getFullMethodName(), OF_WRITERS,
-            TransactionServiceGrpc.getWriteMethod().getFullMethodName(), OF_WRITERS,
-            ConsumerServiceGrpc.getFetchMethod().getFullMethodName(), OF_READERS);
 
-    /// Whoever has given themselves too small a quota can still change it.
-    private static final Set<String> UNLIMITED_SERVICES = Set.of(AccessServiceGrpc.SERVICE_NAME);
 
-    private static final String OWN_PACKAGE = "weirlog.v1.";
 
     /// A client that would have to wait longer hears when to come back, rather than to keep the call open.
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
@@ -74,13 +56,12 @@ public final class QuotaInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         var origin = RequestOrigin.current();
         var method = call.getMethodDescriptor();
-        // Health checks are not slowed either: a node that answers them late is taken for dead.
-        if (!method.getFullMethodName().startsWith(OWN_PACKAGE)
-                || UNLIMITED_SERVICES.contains(method.getServiceName())) {
+        var quotas = RpcTable.row(method).map(Rpc::quotas).orElse(List.of());
+if (quotas.isEmpty()) {
             return next.startCall(call, headers);
         }
         origin.chargedBy(throttle);
-        var use = new QuotaUse(origin, QUOTAS.getOrDefault(method.getFullMethodName(), OF_ALL));
+        var use = new QuotaUse(origin, quotas);
         if (!method.getType().clientSendsOneMessage()
                 || chargedElsewhere.contains(origin.client().listener())
                 || !use.isLimited()) {

@@ -3,34 +3,64 @@ package io.weirlog.server.grpc;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.wire.Framed;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// A method that clients may call, and what it takes.
+/// A method that clients may call: its rights, whether HTTP offers it, and its quotas.
 ///
-/// @param words the same for people, as in `docs/security.md`
+/// @param words the rights for people, as in `docs/security.md`
 /// @param needs of one request, all of them; topics that it names by their ids alone are looked up in the image
+/// @param quotas that a call counts for
 public record Rpc(
-        String method, Kind kind, String words, BiFunction<Message, MetadataImage, List<RequiredPermission>> needs) {
+        MethodDescriptor<?, ?> descriptor,
+        Kind kind,
+        String words,
+        BiFunction<Message, MetadataImage, List<RequiredPermission>> needs,
+        Http http,
+        List<QuotaKey> quotas) {
     public enum Kind {
-        /// Served without asking who calls.
+        /// Served without asking who calls, and without a quota.
         OPEN,
+        /// Changes nothing, and shows no records, users or rights. The contract cannot mark such a method: a new
+        /// `idempotency_level` of a released method counts as a breaking change.
+        MONITORING,
         READING,
         /// Calls are recorded as changes of the cluster.
         CHANGING
     }
 
-    /// @param method whose requests are of type `Q`
+    /// When the HTTP port offers a method under its name.
+    public enum Http {
+        ALWAYS,
+        /// With `http.records.enable`.
+        WHEN_ENABLED,
+        NEVER
+    }
+
+    /// Returns a row with the defaults: HTTP offers a unary method, and a call counts as one request.
     @SuppressWarnings("unchecked")
     static <Q extends Message> Rpc of(
             MethodDescriptor<Q, ?> method,
             Kind kind,
             String words,
             BiFunction<Q, MetadataImage, List<RequiredPermission>> needs) {
-        return new Rpc(method.getFullMethodName(), kind, words, (request, image) -> needs.apply((Q) request, image));
+        var offered = kind == Kind.MONITORING ? Http.ALWAYS : Http.WHEN_ENABLED;
+        return new Rpc(
+                method,
+                kind,
+                words,
+                (request, image) -> needs.apply((Q) request, image),
+                method.getType() == MethodDescriptor.MethodType.UNARY ? offered : Http.NEVER,
+                kind == Kind.OPEN ? List.of() : List.of(QuotaKey.REQUESTS_PER_SECOND));
+    }
+
+    static <Q extends Message> Rpc monitoring(
+            MethodDescriptor<Q, ?> method, String words, Function<Q, List<RequiredPermission>> needs) {
+        return of(method, Kind.MONITORING, words, (request, _) -> needs.apply(request));
     }
 
     static <Q extends Message> Rpc reading(
@@ -41,6 +71,25 @@ public record Rpc(
     static <Q extends Message> Rpc changing(
             MethodDescriptor<Q, ?> method, String words, Function<Q, List<RequiredPermission>> needs) {
         return of(method, Kind.CHANGING, words, (request, _) -> needs.apply(request));
+    }
+
+    /// For a method that HTTP serves by a route of its own, or not at all.
+    Rpc withoutHttp() {
+        return new Rpc(descriptor, kind, words, needs, Http.NEVER, quotas);
+    }
+
+    /// For a unary method that carries or returns records: their bytes count too.
+    Rpc counting(QuotaKey bytes) {
+        return new Rpc(descriptor, kind, words, needs, http, List.of(QuotaKey.REQUESTS_PER_SECOND, bytes));
+    }
+
+    Rpc withoutQuota() {
+        return new Rpc(descriptor, kind, words, needs, http, List.of());
+    }
+
+    /// "weirlog.v1.ProducerService/Append"
+    public String method() {
+        return descriptor.getFullMethodName();
     }
 
     /// @param request as its service gets it: batches come beside the message
@@ -58,7 +107,7 @@ public record Rpc(
 
     /// "ProducerService.Append"
     public String shortName() {
-        return shortName(method);
+        return shortName(method());
     }
 
     public static String shortName(String method) {

@@ -7,6 +7,7 @@ import static io.weirlog.metadata.access.Operation.DELETE;
 import static io.weirlog.metadata.access.Operation.DESCRIBE;
 import static io.weirlog.metadata.access.Operation.DESCRIBE_CONFIGS;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
@@ -20,11 +21,14 @@ import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QuorumServiceGrpc;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What each method takes, as `docs/security.md` tells it: one table, which the door reads. A method without a row here
-/// is served to nobody, and a test finds it.
+/// One row for each method that clients may call. Authorization, quotas and the HTTP port all read it, and
+/// `docs/security.md` shows its rights. A node does not start with a method that has no row.
 public final class RpcTable {
     private static final String OLDER_REFLECTION = "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
     private static final String LOGIN = "a login";
@@ -35,7 +39,14 @@ public final class RpcTable {
             .flatMap(Function.identity())
             .toList();
 
+    private static final Map<String, Rpc> BY_METHOD =
+            TABLE.stream().collect(Collectors.toUnmodifiableMap(Rpc::method, Function.identity()));
+
     private RpcTable() {}
+
+    public static Optional<Rpc> row(MethodDescriptor<?, ?> method) {
+        return Optional.ofNullable(BY_METHOD.get(method.getFullMethodName()));
+    }
 
     public static List<Rpc> table() {
         return TABLE;
@@ -49,14 +60,14 @@ public final class RpcTable {
                         request -> List.of(new RequiredPermission.Either(
                                 RequiredPermission.topic(CREATE, request.getName()),
                                 RequiredPermission.cluster(CREATE)))),
-                Rpc.reading(
+                Rpc.monitoring(
                         AdminServiceGrpc.getListTopicsMethod(), LOGIN + "; DESCRIBE topic for each", _ -> identity()),
-                Rpc.reading(
+                Rpc.monitoring(
                         AdminServiceGrpc.getDescribeTopicMethod(),
                         "DESCRIBE topic",
                         request -> List.of(RequiredPermission.topic(DESCRIBE, request.getName()))),
-                Rpc.reading(AdminServiceGrpc.getListTopicConfigsMethod(), LOGIN, _ -> identity()),
-                Rpc.reading(
+                Rpc.monitoring(AdminServiceGrpc.getListTopicConfigsMethod(), LOGIN, _ -> identity()),
+                Rpc.monitoring(
                         AdminServiceGrpc.getMeasureTopicsMethod(),
                         LOGIN + "; DESCRIBE topic for each",
                         _ -> identity()),
@@ -74,9 +85,9 @@ public final class RpcTable {
                         request -> List.of(RequiredPermission.topic(ALTER, request.getName()))),
                 cluster(AdminServiceGrpc.getElectLeadersMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(AdminServiceGrpc.getAlterReassignmentsMethod(), Rpc.Kind.CHANGING, ALTER),
-                cluster(AdminServiceGrpc.getListReassignmentsMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(AdminServiceGrpc.getPlanReassignmentMethod(), Rpc.Kind.READING, DESCRIBE),
-                Rpc.reading(
+                cluster(AdminServiceGrpc.getListReassignmentsMethod(), Rpc.Kind.MONITORING, DESCRIBE),
+                cluster(AdminServiceGrpc.getPlanReassignmentMethod(), Rpc.Kind.MONITORING, DESCRIBE),
+                Rpc.monitoring(
                         AdminServiceGrpc.getDescribeReplicasMethod(),
                         "DESCRIBE topic for each",
                         request -> topics(
@@ -94,14 +105,14 @@ public final class RpcTable {
 
     private static Stream<Rpc> cluster() {
         return Stream.of(
-                Rpc.reading(
+                Rpc.monitoring(
                         ClusterServiceGrpc.getDescribeClusterMethod(),
                         LOGIN + "; DESCRIBE topic for each",
                         _ -> identity()),
-                cluster(ClusterServiceGrpc.getCheckHealthMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(ClusterServiceGrpc.getCheckStopMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(ClusterServiceGrpc.getListDirectoriesMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(ClusterServiceGrpc.getListClientsMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getCheckHealthMethod(), Rpc.Kind.MONITORING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getCheckStopMethod(), Rpc.Kind.MONITORING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getListDirectoriesMethod(), Rpc.Kind.MONITORING, DESCRIBE),
+                cluster(ClusterServiceGrpc.getListClientsMethod(), Rpc.Kind.MONITORING, DESCRIBE),
                 cluster(ClusterServiceGrpc.getScrubTopicMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getDrainBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getUnregisterBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
@@ -110,7 +121,7 @@ public final class RpcTable {
 
     private static Stream<Rpc> quorum() {
         return Stream.of(
-                cluster(QuorumServiceGrpc.getDescribeQuorumMethod(), Rpc.Kind.READING, DESCRIBE),
+                cluster(QuorumServiceGrpc.getDescribeQuorumMethod(), Rpc.Kind.MONITORING, DESCRIBE),
                 cluster(QuorumServiceGrpc.getAddControllerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(QuorumServiceGrpc.getRemoveControllerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(QuorumServiceGrpc.getHashMetadataMethod(), Rpc.Kind.READING, DESCRIBE),
@@ -118,62 +129,65 @@ public final class RpcTable {
                 cluster(QuorumServiceGrpc.getExportMetadataMethod(), Rpc.Kind.CHANGING, ALTER));
     }
 
+    /// No quota applies, so that a client who has set its own too low can still change it.
     private static Stream<Rpc> access() {
         return Stream.of(
-                open(AccessServiceGrpc.getLoginMethod()),
-                cluster(AccessServiceGrpc.getCreateUserMethod(), Rpc.Kind.CHANGING, ALTER),
-                cluster(AccessServiceGrpc.getAlterUserMethod(), Rpc.Kind.CHANGING, ALTER),
-                cluster(AccessServiceGrpc.getDeleteUserMethod(), Rpc.Kind.CHANGING, ALTER),
-                cluster(AccessServiceGrpc.getListUsersMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(AccessServiceGrpc.getCreateTokenMethod(), Rpc.Kind.CHANGING, ALTER),
-                cluster(AccessServiceGrpc.getRevokeTokenMethod(), Rpc.Kind.CHANGING, ALTER),
-                cluster(AccessServiceGrpc.getListTokensMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(AccessServiceGrpc.getAlterRulesMethod(), Rpc.Kind.CHANGING, ALTER),
-                cluster(AccessServiceGrpc.getListRulesMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(AccessServiceGrpc.getExplainAccessMethod(), Rpc.Kind.READING, DESCRIBE),
-                cluster(AccessServiceGrpc.getAlterQuotaMethod(), Rpc.Kind.CHANGING, ALTER_CONFIGS),
-                cluster(AccessServiceGrpc.getListQuotasMethod(), Rpc.Kind.READING, DESCRIBE_CONFIGS));
+                        open(AccessServiceGrpc.getLoginMethod()),
+                        cluster(AccessServiceGrpc.getCreateUserMethod(), Rpc.Kind.CHANGING, ALTER),
+                        cluster(AccessServiceGrpc.getAlterUserMethod(), Rpc.Kind.CHANGING, ALTER),
+                        cluster(AccessServiceGrpc.getDeleteUserMethod(), Rpc.Kind.CHANGING, ALTER),
+                        cluster(AccessServiceGrpc.getListUsersMethod(), Rpc.Kind.READING, DESCRIBE),
+                        cluster(AccessServiceGrpc.getCreateTokenMethod(), Rpc.Kind.CHANGING, ALTER),
+                        cluster(AccessServiceGrpc.getRevokeTokenMethod(), Rpc.Kind.CHANGING, ALTER),
+                        cluster(AccessServiceGrpc.getListTokensMethod(), Rpc.Kind.READING, DESCRIBE),
+                        cluster(AccessServiceGrpc.getAlterRulesMethod(), Rpc.Kind.CHANGING, ALTER),
+                        cluster(AccessServiceGrpc.getListRulesMethod(), Rpc.Kind.READING, DESCRIBE),
+                        cluster(AccessServiceGrpc.getExplainAccessMethod(), Rpc.Kind.READING, DESCRIBE),
+                        cluster(AccessServiceGrpc.getAlterQuotaMethod(), Rpc.Kind.CHANGING, ALTER_CONFIGS),
+                        cluster(AccessServiceGrpc.getListQuotasMethod(), Rpc.Kind.READING, DESCRIBE_CONFIGS))
+                .map(Rpc::withoutQuota);
     }
 
     private static Stream<Rpc> explanations() {
         return Stream.of(Rpc.reading(
-                ExplainServiceGrpc.getExplainMethod(),
-                "DESCRIBE cluster; of one topic, group or transactional id, DESCRIBE that",
-                request -> List.of(
-                        switch (request.getSubjectCase()) {
-                            case TOPIC -> RequiredPermission.topic(DESCRIBE, request.getTopic());
-                            case PARTITION ->
-                                RequiredPermission.topic(
-                                        DESCRIBE, request.getPartition().getTopic());
-                            case APPEND ->
-                                RequiredPermission.topic(
-                                        DESCRIBE, request.getAppend().getTopic());
-                            case GROUP_ID -> RequiredPermission.group(DESCRIBE, request.getGroupId());
-                            case TRANSACTIONAL_ID ->
-                                RequiredPermission.transactionalId(DESCRIBE, request.getTransactionalId());
-                            case CLUSTER, BROKER_ID, USER, SUBJECT_NOT_SET -> RequiredPermission.cluster(DESCRIBE);
-                        })));
+                        ExplainServiceGrpc.getExplainMethod(),
+                        "DESCRIBE cluster; of one topic, group or transactional id, DESCRIBE that",
+                        request -> List.of(
+                                switch (request.getSubjectCase()) {
+                                    case TOPIC -> RequiredPermission.topic(DESCRIBE, request.getTopic());
+                                    case PARTITION ->
+                                        RequiredPermission.topic(
+                                                DESCRIBE, request.getPartition().getTopic());
+                                    case APPEND ->
+                                        RequiredPermission.topic(
+                                                DESCRIBE, request.getAppend().getTopic());
+                                    case GROUP_ID -> RequiredPermission.group(DESCRIBE, request.getGroupId());
+                                    case TRANSACTIONAL_ID ->
+                                        RequiredPermission.transactionalId(DESCRIBE, request.getTransactionalId());
+                                    case CLUSTER, BROKER_ID, USER, SUBJECT_NOT_SET ->
+                                        RequiredPermission.cluster(DESCRIBE);
+                                }))
+                .withoutHttp());
     }
 
-    /// gRPC's own: probes, and what tools ask to know the contract.
+    /// gRPC's own probes and reflection. No quota slows them: a node that answers a probe late is taken for dead.
     private static Stream<Rpc> tools() {
+        var reflection = ServerReflectionGrpc.getServerReflectionInfoMethod();
+        var older = reflection.toBuilder().setFullMethodName(OLDER_REFLECTION).build();
         return Stream.of(
-                open(HealthGrpc.getCheckMethod()),
-                open(HealthGrpc.getWatchMethod()),
-                Rpc.reading(ServerReflectionGrpc.getServerReflectionInfoMethod(), LOGIN, _ -> identity()),
-                new Rpc(OLDER_REFLECTION, Rpc.Kind.READING, LOGIN, (_, _) -> identity()));
+                        open(HealthGrpc.getCheckMethod()),
+                        open(HealthGrpc.getWatchMethod()),
+                        Rpc.reading(reflection, LOGIN, _ -> identity()),
+                        Rpc.reading(older, LOGIN, _ -> identity()))
+                .map(row -> row.withoutHttp().withoutQuota());
     }
 
-    private static Rpc open(MethodDescriptor<?, ?> method) {
-        return new Rpc(method.getFullMethodName(), Rpc.Kind.OPEN, "nothing", (_, _) -> List.of());
+    private static Rpc open(MethodDescriptor<? extends Message, ?> method) {
+        return Rpc.of(method, Rpc.Kind.OPEN, "nothing", (_, _) -> List.of());
     }
 
-    private static Rpc cluster(MethodDescriptor<?, ?> method, Rpc.Kind kind, Operation operation) {
-        return new Rpc(
-                method.getFullMethodName(),
-                kind,
-                operation + " cluster",
-                (_, _) -> List.of(RequiredPermission.cluster(operation)));
+    private static Rpc cluster(MethodDescriptor<? extends Message, ?> method, Rpc.Kind kind, Operation operation) {
+        return Rpc.of(method, kind, operation + " cluster", (_, _) -> List.of(RequiredPermission.cluster(operation)));
     }
 
     static List<RequiredPermission> identity() {

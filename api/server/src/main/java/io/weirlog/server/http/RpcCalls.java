@@ -8,22 +8,13 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.v1.AccessServiceGrpc;
-import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.GroupsServiceGrpc;
-import io.weirlog.v1.QuorumServiceGrpc;
-import io.weirlog.v1.TransactionServiceGrpc;
-import java.util.List;
+import io.weirlog.server.grpc.Rpc;
+import io.weirlog.server.grpc.RpcTable;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -32,64 +23,28 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Records have addresses of their own, in [JsonCalls]: there people can read them, and fields can be masked.
 final class RpcCalls {
-    private static final List<ServiceDescriptor> SERVICES = List.of(
-            AccessServiceGrpc.getServiceDescriptor(),
-            AdminServiceGrpc.getServiceDescriptor(),
-            ClusterServiceGrpc.getServiceDescriptor(),
-            ConsumerServiceGrpc.getServiceDescriptor(),
-            GroupsServiceGrpc.getServiceDescriptor(),
-            QuorumServiceGrpc.getServiceDescriptor(),
-            TransactionServiceGrpc.getServiceDescriptor());
-
-    /// The calls that change nothing, and tell nothing of users and rights. The contract cannot mark them: a new
-    /// `idempotency_level` of a released method counts as a breaking change.
-    private static final Set<MethodDescriptor<?, ?>> READING = Set.of(
-            AdminServiceGrpc.getListTopicsMethod(),
-            AdminServiceGrpc.getDescribeTopicMethod(),
-            AdminServiceGrpc.getListReassignmentsMethod(),
-            AdminServiceGrpc.getPlanReassignmentMethod(),
-            AdminServiceGrpc.getDescribeReplicasMethod(),
-            AdminServiceGrpc.getMeasureTopicsMethod(),
-            AdminServiceGrpc.getListTopicConfigsMethod(),
-            ClusterServiceGrpc.getDescribeClusterMethod(),
-            ClusterServiceGrpc.getCheckHealthMethod(),
-            ClusterServiceGrpc.getCheckStopMethod(),
-            ClusterServiceGrpc.getListDirectoriesMethod(),
-            ClusterServiceGrpc.getListClientsMethod(),
-            ConsumerServiceGrpc.getListOffsetsMethod(),
-            GroupsServiceGrpc.getFetchOffsetsMethod(),
-            GroupsServiceGrpc.getListGroupsMethod(),
-            GroupsServiceGrpc.getDescribeGroupMethod(),
-            QuorumServiceGrpc.getDescribeQuorumMethod(),
-            TransactionServiceGrpc.getListTransactionsMethod(),
-            TransactionServiceGrpc.getDescribeTransactionMethod());
 
     /// Longer than any of them may be told to wait.
     private static final long CALL_SECONDS_MAX = 40;
 
-    private final Map<String, Rpc> rpcs = new TreeMap<>();
+    private final Map<String, Offered> rpcs = new TreeMap<>();
 
-    private record Rpc(MethodDescriptor<Message, Message> method, Message request) {}
+    private record Offered(MethodDescriptor<Message, Message> method, Message request) {}
 
     /// @param onlyReading leaves out what changes anything, and who may do what
     RpcCalls(boolean onlyReading) {
-        for (var service : SERVICES) {
-            for (var method : service.getMethods()) {
-                var name = method.getFullMethodName();
-                if (method.getType() == MethodType.UNARY
-                        && !name.equals(ConsumerServiceGrpc.getFetchMethod().getFullMethodName())
-                        && (!onlyReading || READING.contains(method))) {
-                    rpcs.put(name.substring(name.lastIndexOf('.') + 1), rpc(method));
-                }
+        for (var row : RpcTable.table()) {
+            if (row.http() == Rpc.Http.ALWAYS || (row.http() == Rpc.Http.WHEN_ENABLED && !onlyReading)) {
+                rpcs.put(row.method().substring(row.method().lastIndexOf('.') + 1), rpc(row.descriptor()));
             }
         }
     }
 
     @SuppressWarnings("unchecked") // All messages of generated services are protobuf's.
-    private static Rpc rpc(MethodDescriptor<?, ?> method) {
+    private static Offered rpc(MethodDescriptor<?, ?> method) {
         var typed = (MethodDescriptor<Message, Message>) method;
         if (typed.getRequestMarshaller() instanceof PrototypeMarshaller<Message> marshaller) {
-            return new Rpc(typed, Objects.requireNonNull(marshaller.getMessagePrototype()));
+            return new Offered(typed, Objects.requireNonNull(marshaller.getMessagePrototype()));
         }
         throw new IllegalStateException(method.getFullMethodName() + " takes no message of protobuf");
     }

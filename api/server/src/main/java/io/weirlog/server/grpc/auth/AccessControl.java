@@ -10,7 +10,6 @@ import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
@@ -35,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 
 /// Who clients are, and what they may do, for all ports of a node.
 public final class AccessControl implements AutoCloseable {
@@ -100,13 +98,12 @@ public final class AccessControl implements AutoCloseable {
 
     /// Fails if nobody has said what a method of these services takes.
     public static void requireRows(Collection<ServerServiceDefinition> services) {
-        var known = RpcTable.table().stream().map(Rpc::method).collect(Collectors.toSet());
         for (var service : services) {
             for (var method : service.getMethods()) {
                 var name = method.getMethodDescriptor().getFullMethodName();
-                if (!known.contains(name)) {
+                if (RpcTable.row(method.getMethodDescriptor()).isEmpty()) {
                     throw new IllegalStateException(name
-                            + " has no row in RpcRights: say there what clients need for it, and in docs/security.md");
+                            + " has no row in RpcTable: say there what clients need for it, and in docs/security.md");
                 }
             }
         }

@@ -23,12 +23,9 @@ import io.weirlog.server.security.LoginRefused;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.v1.Problem;
 import java.net.InetSocketAddress;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +40,6 @@ final class AuthInterceptor implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(AuthInterceptor.class);
     private static final RequiredPermission SOMEBODY = new RequiredPermission.Identity();
 
-    private final Map<String, Rpc> table =
-            RpcTable.table().stream().collect(Collectors.toUnmodifiableMap(Rpc::method, Function.identity()));
     private final BrokerAuthenticator authenticator;
     private final AclAuthorizer authorizer;
     private final Supplier<MetadataImage> metadata;
@@ -72,7 +67,7 @@ final class AuthInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         var method = call.getMethodDescriptor().getFullMethodName();
-        var rpc = table.get(method);
+        var rpc = RpcTable.row(call.getMethodDescriptor()).orElse(null);
         if (rpc == null) {
             return refuse(call, ServerProblems.internal("nobody has said what " + method + " takes"));
         }
