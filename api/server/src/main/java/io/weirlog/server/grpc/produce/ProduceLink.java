@@ -44,7 +44,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
     private static final long OPEN_MILLIS_MAX = 2_000;
     private static final long LOOK_MILLIS = 100;
 
-    private final AppendPaths.Dependencies dependencies;
+    private final ProduceForwarder.Dependencies dependencies;
     private final BrokerId leader;
     private final RelayedRpc rpc;
     private final String clientId;
@@ -68,7 +68,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
 
     private record Told(Entry entry, LeaderAnswer answer) {}
 
-    ProduceLink(AppendPaths.Dependencies dependencies, BrokerId leader, RelayedRpc rpc, String clientId) {
+    ProduceLink(ProduceForwarder.Dependencies dependencies, BrokerId leader, RelayedRpc rpc, String clientId) {
         this.dependencies = dependencies;
         this.leader = leader;
         this.rpc = rpc;

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One Produce stream: takes appends in, within its bounds, and sends each result as soon as it is known.
@@ -41,7 +42,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     private final NodeFacts facts;
     private final OpenStreams openStreams;
     private final Appender appender;
-    private final AppendRoutes routes;
+    /// Opens the route for a client id.
+    private final Function<String, AppendRoute> routes;
     private final RequestMonitor monitor;
     private final ServerCallStreamObserver<ProduceResponse> responses;
     private final CallRights rights = CallRights.current();
@@ -59,7 +61,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
             NodeFacts facts,
             OpenStreams openStreams,
             Appender appender,
-            AppendRoutes routes,
+            Function<String, AppendRoute> routes,
             RequestMonitor monitor,
             ServerCallStreamObserver<ProduceResponse> responses) {
         this.facts = facts;
@@ -122,7 +124,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
             initial = request;
             RequestOrigin.current().named(request.getClientId());
             expected.begin(facts.limits().produceMaxInFlightAppends());
-            route = routes.ofStream(request.getClientId());
+            route = routes.apply(request.getClientId());
         }
         return !ended;
     }

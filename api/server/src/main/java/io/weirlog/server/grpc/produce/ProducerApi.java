@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.produce;
 
+import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
@@ -9,10 +10,12 @@ import io.weirlog.server.NodeFacts;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.partition.BatchAppends;
+import io.weirlog.server.partition.LocalAppends;
 import io.weirlog.server.partition.ProducerIds;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.relay.Relay;
+import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AppendRequest;
@@ -36,7 +39,11 @@ public final class ProducerApi implements AutoCloseable {
     private final OpenStreams openStreams;
     private final Appender appender;
     private final ProducerInits inits;
-    private final AppendRoutes routes;
+    private final LocalAppends local;
+    /// Empty where other brokers call.
+    private final Optional<ProduceForwarder.Dependencies> forwarding;
+    /// Shared by all Append calls.
+    private final Optional<ProduceForwarder> singles;
     private final RequestMonitor monitor;
 
     /// @param relay the way to other leaders; empty where other brokers call: what they send goes no further
@@ -60,10 +67,11 @@ public final class ProducerApi implements AutoCloseable {
                 () -> relay.map(_ -> RequestOrigin.current().client()));
         this.monitor = monitor;
         this.methods = methods;
-        this.routes = new AppendRoutes(
-                appends.local(),
-                relay.map(
-                        way -> new AppendPaths.Dependencies(way, topics, ReplicationClock.SYSTEM, methods.produce())));
+        this.local = appends.local();
+        this.forwarding = relay.map(
+                way -> new ProduceForwarder.Dependencies(way, topics, ReplicationClock.SYSTEM, methods.produce()));
+        this.singles =
+                forwarding.map(shared -> new ProduceForwarder(local, shared, RelayedRpc.APPEND, "relay", Context.ROOT));
         this.inits = new ProducerInits(producerIds);
     }
 
@@ -77,7 +85,19 @@ public final class ProducerApi implements AutoCloseable {
 
     private StreamObserver<Framed<ProduceRequest>> produce(StreamObserver<ProduceResponse> responses) {
         return new ProduceStream(
-                facts, openStreams, appender, routes, monitor, (ServerCallStreamObserver<ProduceResponse>) responses);
+                facts, openStreams, appender, this::streamRoute, monitor, (ServerCallStreamObserver<ProduceResponse>)
+                        responses);
+    }
+
+    /// Must run in the stream's call, with which its links end.
+    private AppendRoute streamRoute(String clientId) {
+        return forwarding.isPresent()
+                ? new ProduceForwarder(local, forwarding.get(), RelayedRpc.PRODUCE, clientId, Context.current())
+                : AppendRoute.of(local);
+    }
+
+    private AppendRoute callRoute() {
+        return singles.isPresent() ? singles.get().ofCall() : AppendRoute.of(local);
     }
 
     /// For callers in this process.
@@ -93,13 +113,13 @@ public final class ProducerApi implements AutoCloseable {
                         known -> TopicLookup.then(
                                 known,
                                 responses,
-                                () -> collected.expect(appender.submit(order, routes.ofOne(), collected::add))),
+                                () -> collected.expect(appender.submit(order, callRoute(), collected::add))),
                         () -> collected.expect(1));
     }
 
     @Override
     public void close() {
-        routes.close();
+        singles.ifPresent(ProduceForwarder::closeLinks);
     }
 
     /// Gathers the results of a request that went to several partitions, and answers it as a whole.

@@ -94,7 +94,7 @@ class ProduceLinkTest {
     }
 
     private ProduceLink link() {
-        var dependencies = new AppendPaths.Dependencies(
+        var dependencies = new ProduceForwarder.Dependencies(
                 relay,
                 new TopicLookup(feed, new BrokerId(1), CompletableFuture::new, Runnable::run),
                 ReplicationClock.SYSTEM,

@@ -13,40 +13,76 @@ import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.wire.Framed;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The ways on which one writer's appends travel: into this broker's own partitions, and over one stream to each other
-/// leader. Thread-safe.
-final class AppendPaths implements AppendLane.Ways, AutoCloseable {
+/// Takes the appends of one writer to the leaders: into this broker's own partitions, or over one [ProduceLink] to each
+/// other leader. An [AppendLane] for each partition keeps their order. A writer is a Produce stream, or all single
+/// Append calls together.
+final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
     private final LocalAppends local;
+    private final AppendRoute direct;
     private final Dependencies dependencies;
     private final RelayedRpc rpc;
     private final String clientId;
-    /// In which streams are opened: they end with it.
+    /// Links end with this context.
     private final Context context;
+
+    /// Of a stream, which uses them from one thread at a time.
+    private final Map<TopicPartition, AppendLane> lanes = new HashMap<>();
 
     private final Map<BrokerId, ProduceLink> links = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /// What all writers' ways have in common.
+    /// The parts that all writers share.
     record Dependencies(
             Relay relay,
             TopicLookup topics,
             ReplicationClock clock,
             MethodDescriptor<Framed<ProduceRequest>, ProduceResponse> produce) {}
 
-    /// @param rpc what the appends count as
-    /// @param clientId what the writer calls itself
-    AppendPaths(LocalAppends local, Dependencies dependencies, RelayedRpc rpc, String clientId, Context context) {
+    /// @param rpc under which the forwarded appends are counted
+    /// @param clientId of the writer
+    ProduceForwarder(LocalAppends local, Dependencies dependencies, RelayedRpc rpc, String clientId, Context context) {
         this.local = local;
+        this.direct = AppendRoute.of(local);
         this.dependencies = dependencies;
         this.rpc = rpc;
         this.clientId = clientId;
         this.context = context;
+    }
+
+    /// Takes an append of a stream.
+    @Override
+    public void append(CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers) {
+        var id = batch.append().id();
+        var lane = leaderOnly ? lanes.get(id) : lanes.computeIfAbsent(id, _ -> new AppendLane(this));
+        if (lane == null || (leaderOnly && lane.isIdle())) {
+            direct.append(batch, true, answers);
+        } else {
+            lane.append(batch, leaderOnly, answers);
+        }
+    }
+
+    /// Returns the route for the current Append call, whose deadline its appends keep. Single appends have no order
+    /// among themselves, so each has its own lane. Thread-safe.
+    AppendRoute ofCall() {
+        var deadline = Context.current().getDeadline();
+        var leftNanos = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+        return (batch, leaderOnly, answers) -> {
+            if (leaderOnly) {
+                direct.append(batch, true, answers);
+            } else {
+                var now = nanoTime();
+                var hurried = leftNanos < batch.append().deadlineNanos() - now;
+                new AppendLane(this).append(hurried ? batch.withDeadlineNanos(now + leftNanos) : batch, false, answers);
+            }
+        };
     }
 
     @Override
@@ -84,8 +120,17 @@ final class AppendPaths implements AppendLane.Ways, AutoCloseable {
         }
     }
 
+    /// Closes on another thread: the stream gets the answers to abandoned appends, and may be in its monitor now.
     @Override
     public void close() {
+        var open = List.copyOf(lanes.values());
+        dependencies.relay().execute(() -> {
+            open.forEach(AppendLane::close);
+            closeLinks();
+        });
+    }
+
+    void closeLinks() {
         closed = true;
         links.values().forEach(ProduceLink::close);
     }
