@@ -336,6 +336,7 @@ final class SimProducers {
                     yield Outcome.UNKNOWN;
                 }
                 case AppendRefusal.UnexpectedOffset _,
+                        AppendRefusal.ByBroker _,
                         AppendRefusal.Importing _,
                         AppendRefusal.NotImporting _,
                         AppendRefusal.OutsideTransaction _,

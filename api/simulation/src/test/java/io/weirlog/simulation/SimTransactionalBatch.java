@@ -136,6 +136,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
                     AppendRefusal.UnknownProducer _,
                     AppendRefusal.ProducerFenced _,
                     AppendRefusal.OutsideTransaction _,
+                    AppendRefusal.ByBroker _,
                     AppendRefusal.Importing _,
                     AppendRefusal.NotImporting _,
                     AppendRefusal.TransactionNotOpen _ -> true;

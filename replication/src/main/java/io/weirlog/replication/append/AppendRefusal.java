@@ -3,6 +3,7 @@ package io.weirlog.replication.append;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.BatchCheckResult;
 import java.util.Optional;
 
 /// Why an append was turned away before anything was written.
@@ -51,4 +52,25 @@ public sealed interface AppendRefusal {
 
     /// The partition is being closed.
     record ShuttingDown() implements AppendRefusal {}
+
+    /// The broker has refused the batch before it reached its partition.
+    sealed interface ByBroker extends AppendRefusal {}
+
+    /// The bytes are not a valid batch, or not one that the topic's settings allow.
+    record InvalidBatch(BatchCheckResult.Invalid verdict) implements ByBroker {}
+
+    /// The batch belongs to a transaction and the append names none, or the other way round.
+    record Transactional() implements ByBroker {}
+
+    /// The topic is the cluster's own.
+    record InternalTopic() implements ByBroker {}
+
+    /// The metadata have no such partition, or not any more.
+    record UnknownPartition() implements ByBroker {}
+
+    /// The disk under the partition has no more than `disk.reserve` left.
+    record DiskFull(long reserveBytes) implements ByBroker {}
+
+    /// The broker failed on the batch, and has logged how.
+    record Failed() implements ByBroker {}
 }

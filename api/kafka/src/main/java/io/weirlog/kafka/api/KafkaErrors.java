@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.partition.BatchRefusal;
 import io.weirlog.server.partition.ReadRefusal;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
@@ -110,18 +109,6 @@ public final class KafkaErrors {
         };
     }
 
-    public static Errors of(BatchRefusal refusal) {
-        return switch (refusal) {
-            case BatchRefusal.InvalidBatch(var verdict) -> of(verdict.reason());
-            case BatchRefusal.Transactional() -> Errors.INVALID_TXN_STATE;
-            case BatchRefusal.InternalTopic() -> Errors.INVALID_TOPIC_EXCEPTION;
-            case BatchRefusal.UnknownPartition() -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
-            case BatchRefusal.NodeMemoryFull(), BatchRefusal.AddressMemoryFull() -> Errors.REQUEST_TIMED_OUT;
-            case BatchRefusal.DiskFull _ -> Errors.KAFKA_STORAGE_ERROR;
-            case BatchRefusal.Failed() -> Errors.UNKNOWN_SERVER_ERROR;
-        };
-    }
-
     private static Errors of(BatchCheckResult.Reason reason) {
         return switch (reason) {
             case WRONG_CRC, WRONG_LENGTH -> Errors.CORRUPT_MESSAGE;
@@ -143,6 +130,12 @@ public final class KafkaErrors {
     public static Errors of(AppendRefusal refusal) {
         return switch (refusal) {
             case AppendRefusal.NotLeader _, AppendRefusal.ShuttingDown _ -> Errors.NOT_LEADER_OR_FOLLOWER;
+            case AppendRefusal.InvalidBatch(var verdict) -> of(verdict.reason());
+            case AppendRefusal.Transactional() -> Errors.INVALID_TXN_STATE;
+            case AppendRefusal.InternalTopic() -> Errors.INVALID_TOPIC_EXCEPTION;
+            case AppendRefusal.UnknownPartition() -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            case AppendRefusal.DiskFull _ -> Errors.KAFKA_STORAGE_ERROR;
+            case AppendRefusal.Failed() -> Errors.UNKNOWN_SERVER_ERROR;
             case AppendRefusal.UnexpectedOffset _ -> Errors.INVALID_REQUEST;
             case AppendRefusal.Importing _, AppendRefusal.NotImporting _ -> Errors.POLICY_VIOLATION;
             case AppendRefusal.OutOfOrderSequence _ -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;

@@ -3,7 +3,6 @@ package io.weirlog.kafka.records;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.partition.BatchOutcome;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,7 +35,7 @@ final class FirstBatches {
     private volatile boolean any;
 
     /// Notes a batch with sequence 0, and returns the receiver of its outcome.
-    synchronized Consumer<BatchOutcome> arrived(Partition partition, RecordBatch batch, long nowNanos) {
+    synchronized Consumer<AppendResult> arrived(Partition partition, RecordBatch batch, long nowNanos) {
         var producer = Producer.of(partition, batch);
         arrivalNanos.putLast(producer, nowNanos);
         if (arrivalNanos.size() > PRODUCERS_MAX) {
@@ -50,13 +49,12 @@ final class FirstBatches {
         };
     }
 
-    private static boolean comesAgain(BatchOutcome outcome) {
+    private static boolean comesAgain(AppendResult outcome) {
         return switch (outcome) {
-            case BatchOutcome.Refused(var refusal) -> KafkaErrors.of(refusal).exception() instanceof RetriableException;
-            case BatchOutcome.Decided(AppendResult.NotAppended(var refusal)) ->
+            case AppendResult.NotAppended(var refusal) ->
                 KafkaErrors.of(refusal).exception() instanceof RetriableException;
-            case BatchOutcome.Decided(AppendResult.Unknown _) -> true;
-            case BatchOutcome.Decided(AppendResult.InLog _) -> false;
+            case AppendResult.Unknown _ -> true;
+            case AppendResult.InLog _ -> false;
         };
     }
 

@@ -12,8 +12,6 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.partition.BatchOutcome;
-import io.weirlog.server.partition.BatchRefusal;
 import io.weirlog.server.request.ClientIdentity;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,18 +106,18 @@ final class PendingProduce {
             this.response = response;
         }
 
-        void told(BatchOutcome outcome) {
+        void told(AppendResult outcome) {
             switch (outcome) {
-                case BatchOutcome.Refused(var refusal) -> refused(refusal);
-                case BatchOutcome.Decided(AppendResult.Appended appended) ->
+                case AppendResult.NotAppended(AppendRefusal.ByBroker refusal) -> refused(refusal);
+                case AppendResult.Appended appended ->
                     appended(appended.baseOffset().value(), appended.appendTimeMillis());
-                case BatchOutcome.Decided(AppendResult.Repeated repeated) ->
+                case AppendResult.Repeated repeated ->
                     repeated.first()
                             .ifPresentOrElse(
                                     first -> appended(first.baseOffset().value(), first.appendTimeMillis()),
                                     // A sequence may start anywhere at this port, so the batch may never have come.
                                     () -> failed(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
-                case BatchOutcome.Decided(AppendResult.NotAppended(var refusal)) -> {
+                case AppendResult.NotAppended(var refusal) -> {
                     failed(
                             refusal instanceof AppendRefusal.TransactionNotOpen && version == ABORTABLE_IN
                                     ? Errors.TRANSACTION_ABORTABLE
@@ -128,7 +126,7 @@ final class PendingProduce {
                         response.setErrorMessage("the topic is closed to writers while records are copied into it");
                     }
                 }
-                case BatchOutcome.Decided(AppendResult.Unknown unknown) -> failed(KafkaErrors.of(unknown.cause()));
+                case AppendResult.Unknown unknown -> failed(KafkaErrors.of(unknown.cause()));
             }
             oneLess();
         }
@@ -150,10 +148,10 @@ final class PendingProduce {
             }
         }
 
-        private void refused(BatchRefusal refusal) {
+        private void refused(AppendRefusal refusal) {
             failed(KafkaErrors.of(refusal));
             if (refusal
-                    instanceof BatchRefusal.InvalidBatch(BatchCheckResult.Invalid(var _, var message, var records))) {
+                    instanceof AppendRefusal.InvalidBatch(BatchCheckResult.Invalid(var _, var message, var records))) {
                 invalid.report(client, topic, id.partition(), message);
                 // Clients tell the application of each record by itself.
                 response.setErrorMessage(message)

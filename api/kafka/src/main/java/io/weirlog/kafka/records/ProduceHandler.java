@@ -12,6 +12,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigOrigin;
@@ -19,7 +20,6 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.BatchAppends;
-import io.weirlog.server.partition.BatchOutcome;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.wire.ReceivedPayload;
 import java.nio.ByteBuffer;
@@ -249,7 +249,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
             RequestContext context,
             PendingProduce.Expected expected) {
         var joins = context.version() >= JOINS_SINCE;
-        Consumer<BatchOutcome> outcomes = expected::told;
+        Consumer<AppendResult> outcomes = expected::told;
         var startsAnywhere = false;
         var sequenced = sequenced(batch);
         if (sequenced.isPresent()) {

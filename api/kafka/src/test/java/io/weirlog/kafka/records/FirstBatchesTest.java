@@ -7,7 +7,6 @@ import io.weirlog.common.Durability;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.partition.BatchOutcome;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -17,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class FirstBatchesTest {
     private static final FirstBatches.Partition PARTITION = new FirstBatches.Partition(Uuid.ZERO_UUID, "orders", 0);
-    private static final BatchOutcome REFUSED_FOR_NOW =
-            new BatchOutcome.Decided(new AppendResult.NotAppended(new AppendRefusal.NotEnoughReplicas(1, 2)));
+    private static final AppendResult REFUSED_FOR_NOW =
+            new AppendResult.NotAppended(new AppendRefusal.NotEnoughReplicas(1, 2));
 
     private final FirstBatches firstBatches = new FirstBatches();
 
@@ -36,7 +35,7 @@ class FirstBatchesTest {
         assertFalse(firstBatches.isAwaited(PARTITION, batch(8, 1), 1));
 
         var inLog = new AppendResult.Repeated(Optional.empty(), 1, 1, Durability.FSYNC);
-        firstBatches.arrived(PARTITION, batch(7, 0), 2).accept(new BatchOutcome.Decided(inLog));
+        firstBatches.arrived(PARTITION, batch(7, 0), 2).accept(inLog);
 
         assertFalse(firstBatches.isAwaited(PARTITION, batch(7, 1), 3));
     }

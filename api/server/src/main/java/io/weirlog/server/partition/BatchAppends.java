@@ -7,6 +7,8 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.metrics.RequestMonitor;
@@ -70,18 +72,18 @@ public final class BatchAppends {
     /// unpacking a usual batch takes.
     ///
     /// @param outcomes told exactly once, on any thread, possibly before this returns: it must not block
-    public void append(BatchAppend append, Consumer<BatchOutcome> outcomes) {
+    public void append(BatchAppend append, Consumer<AppendResult> outcomes) {
         var foreign = foreignProducer(
                 append.peer(), append.batch(), append.transactionalId().isPresent());
         if (foreign.isPresent()) {
             append.batch().close();
-            outcomes.accept(new BatchOutcome.Refused(new BatchRefusal.InvalidBatch(new BatchCheckResult.Invalid(
+            outcomes.accept(new AppendResult.NotAppended(new AppendRefusal.InvalidBatch(new BatchCheckResult.Invalid(
                     BatchCheckResult.Reason.WRONG_PRODUCER, foreign.get().getMessage(), List.of()))));
             return;
         }
         memory.take(append.peer(), append.batch().length());
         switch (checkOrRelease(append, Shortage.EXCEED)) {
-            case Admission.Refused(var refusal) -> outcomes.accept(new BatchOutcome.Refused(refusal));
+            case Admission.Refused(var refusal) -> outcomes.accept(new AppendResult.NotAppended(refusal));
             case Admission.Admitted(var batch) ->
                 local.append(batch, append.batch(), outcome -> {
                     batch.memory().release();
@@ -113,15 +115,17 @@ public final class BatchAppends {
         record Admitted(CheckedBatch batch) implements Admission {}
 
         /// The batch is closed.
-        record Refused(BatchRefusal refusal) implements Admission {}
+        record Refused(AppendRefusal refusal) implements Admission {}
     }
 
     /// Takes memory for a batch and checks it. Without memory it is refused.
     public Admission admit(BatchAppend append) {
-        var full = takeMemory(append.peer(), append.batch().length());
+        var full = memory.tryAcquire(append.peer(), append.batch().length())
+                .limit()
+                .map(AppendRefusal.Overloaded::new);
         if (full.isPresent()) {
             append.batch().close();
-            refused.note(append.id(), new BatchOutcome.Refused(full.get()));
+            refused.note(append.id(), new AppendResult.NotAppended(full.get()));
             return new Admission.Refused(full.get());
         }
         return checkOrRelease(append, Shortage.REFUSE);
@@ -131,20 +135,11 @@ public final class BatchAppends {
         var bytes = append.batch().length();
         var admission = checkOrRefuse(append, new MemoryShare(memory, append.peer(), bytes, 1), shortage);
         if (admission instanceof Admission.Refused(var refusal)) {
-            refused.note(append.id(), new BatchOutcome.Refused(refusal));
+            refused.note(append.id(), new AppendResult.NotAppended(refusal));
             append.batch().close();
             memory.release(append.peer(), bytes);
         }
         return admission;
-    }
-
-    /// @return what keeps it from being taken
-    public Optional<BatchRefusal.NoMemory> takeMemory(Optional<ClientIdentity> peer, long bytes) {
-        return switch (memory.tryAcquire(peer, bytes)) {
-            case TAKEN -> Optional.empty();
-            case NODE_FULL -> Optional.of(new BatchRefusal.NodeMemoryFull());
-            case ADDRESS_FULL -> Optional.of(new BatchRefusal.AddressMemoryFull());
-        };
     }
 
     /// A fault is a refusal, too: the batch's memory would be lost for good.
@@ -154,12 +149,12 @@ public final class BatchAppends {
             return image.topic(append.id().topicId())
                     .filter(topic -> topic.partition(append.id().partition()).isPresent())
                     .map(topic -> InternalTopics.isInternal(topic.name(), image.featureLevel())
-                            ? new Admission.Refused(new BatchRefusal.InternalTopic())
+                            ? new Admission.Refused(new AppendRefusal.InternalTopic())
                             : check(append, topic, share, shortage))
-                    .orElseGet(() -> new Admission.Refused(new BatchRefusal.UnknownPartition()));
+                    .orElseGet(() -> new Admission.Refused(new AppendRefusal.UnknownPartition()));
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("an append to {} could not be prepared", append.id(), e);
-            return new Admission.Refused(new BatchRefusal.Failed());
+            return new Admission.Refused(new AppendRefusal.Failed());
         }
     }
 
@@ -172,14 +167,15 @@ public final class BatchAppends {
         var bytes = append.batch().buffer();
         var verdict = checks.check(append.peer(), bytes, limits, bounds, shortage);
         if (verdict.isEmpty()) {
-            return new Admission.Refused(new BatchRefusal.NodeMemoryFull());
+            return new Admission.Refused(new AppendRefusal.Overloaded(
+                    RequestMemory.Room.NODE_FULL.limit().orElseThrow()));
         }
         return switch (verdict.get()) {
-            case BatchCheckResult.Invalid invalid -> new Admission.Refused(new BatchRefusal.InvalidBatch(invalid));
+            case BatchCheckResult.Invalid invalid -> new Admission.Refused(new AppendRefusal.InvalidBatch(invalid));
             case BatchCheckResult.Valid valid -> {
                 var header = RecordBatch.of(bytes);
                 if (header.isTransactional() != append.transactionalId().isPresent()) {
-                    yield new Admission.Refused(new BatchRefusal.Transactional());
+                    yield new Admission.Refused(new AppendRefusal.Transactional());
                 }
                 if (header.maxTimestamp() != valid.maxTimestampMillis()) {
                     RecordBatch.stampMaxTimestamp(bytes, bytes.position(), valid.maxTimestampMillis());

@@ -44,12 +44,12 @@ public final class LocalAppends {
     }
 
     /// @param bytes the append's, or another owner of the same: closed as soon as they are not needed any more
-    public void append(CheckedBatch batch, ReceivedPayload bytes, Consumer<BatchOutcome> outcomes) {
+    public void append(CheckedBatch batch, ReceivedPayload bytes, Consumer<AppendResult> outcomes) {
         var append = batch.append();
         var id = append.id();
         if (disk.anyIsFull() && isOnFullDisk(id)) {
             bytes.close();
-            var full = new BatchOutcome.Refused(new BatchRefusal.DiskFull(disk.reserveBytes()));
+            var full = new AppendResult.NotAppended(new AppendRefusal.DiskFull(disk.reserveBytes()));
             refused.note(id, full);
             outcomes.accept(full);
             return;
@@ -82,7 +82,7 @@ public final class LocalAppends {
     }
 
     /// On the partition's owner thread, in the role that judged.
-    private void tell(TopicPartition id, AppendResult result, Consumer<BatchOutcome> outcomes) {
+    private void tell(TopicPartition id, AppendResult result, Consumer<AppendResult> outcomes) {
         if (result instanceof AppendResult.NotAppended(var refusal) && judgesLog(refusal)) {
             var _ = stillLeads(id).thenAccept(leads -> outcomes.accept(outcome(id, leads ? result : NOT_LEADER)));
         } else {
@@ -97,14 +97,13 @@ public final class LocalAppends {
     }
 
     /// A partition that was deleted has no leader any more, and will have none.
-    private BatchOutcome outcome(TopicPartition id, AppendResult result) {
+    private AppendResult outcome(TopicPartition id, AppendResult result) {
         if (result instanceof AppendResult.NotAppended(AppendRefusal.NotLeader _)
                 && metadata.image().partition(id).isEmpty()) {
-            return new BatchOutcome.Refused(new BatchRefusal.UnknownPartition());
+            return new AppendResult.NotAppended(new AppendRefusal.UnknownPartition());
         }
-        var decided = new BatchOutcome.Decided(result);
-        refused.note(id, decided);
-        return decided;
+        refused.note(id, result);
+        return result;
     }
 
     /// Whether it is said of the log as this broker knows it: true if it still leads.
@@ -116,6 +115,7 @@ public final class LocalAppends {
                     AppendRefusal.ProducerFenced _,
                     AppendRefusal.OutsideTransaction _ -> true;
             case AppendRefusal.NotLeader _,
+                    AppendRefusal.ByBroker _,
                     AppendRefusal.Importing _,
                     AppendRefusal.NotImporting _,
                     AppendRefusal.TransactionNotOpen _,

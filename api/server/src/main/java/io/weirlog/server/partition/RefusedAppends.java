@@ -21,14 +21,14 @@ public final class RefusedAppends {
 
     private final Map<TopicPartition, Noted> noted = new ConcurrentHashMap<>();
 
-    private record Noted(long count, long firstMillis, long lastMillis, BatchOutcome last) {}
+    private record Noted(long count, long firstMillis, long lastMillis, AppendResult last) {}
 
     /// @param count since `first`
     /// @param reason of the last one, an [ErrorReason] without its prefix
     /// @param message that its client was told
     public record Refusals(long count, Instant first, Instant last, String reason, String message) {}
 
-    void note(TopicPartition id, BatchOutcome outcome) {
+    void note(TopicPartition id, AppendResult outcome) {
         if (!isRefusal(outcome)) {
             return;
         }
@@ -44,22 +44,19 @@ public final class RefusedAppends {
     }
 
     /// Who is told that another broker leads, or that a topic is gone, goes there or gives up: that is no trouble.
-    private static boolean isRefusal(BatchOutcome outcome) {
+    private static boolean isRefusal(AppendResult outcome) {
         return switch (outcome) {
-            case BatchOutcome.Refused(var refusal) -> !(refusal instanceof BatchRefusal.UnknownPartition);
-            case BatchOutcome.Decided(var result) ->
-                switch (result) {
-                    case AppendResult.InLog _ -> false;
-                    case AppendResult.NotAppended(var refusal) -> !(refusal instanceof AppendRefusal.NotLeader);
-                    case AppendResult.Unknown _ -> true;
-                };
+            case AppendResult.InLog _ -> false;
+            case AppendResult.NotAppended(var refusal) ->
+                !(refusal instanceof AppendRefusal.NotLeader || refusal instanceof AppendRefusal.UnknownPartition);
+            case AppendResult.Unknown _ -> true;
         };
     }
 
     /// Returns the refusals of the last minutes.
     ///
     /// @param problems returns the error that a client gets for a refusal
-    public Optional<Refusals> of(TopicPartition id, Function<BatchOutcome, Optional<Problem>> problems) {
+    public Optional<Refusals> of(TopicPartition id, Function<AppendResult, Optional<Problem>> problems) {
         return Optional.ofNullable(noted.get(id))
                 .filter(one -> System.currentTimeMillis() - one.lastMillis() <= GAP_MILLIS_MAX)
                 .flatMap(one -> problems.apply(one.last())

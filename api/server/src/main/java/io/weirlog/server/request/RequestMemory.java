@@ -19,7 +19,17 @@ public final class RequestMemory {
         /// The node has not that much left.
         NODE_FULL,
         /// The node may have it, but not for this address.
-        ADDRESS_FULL
+        ADDRESS_FULL;
+
+        /// Returns the limit that was reached, as clients are told.
+        public Optional<String> limit() {
+            return switch (this) {
+                case TAKEN -> Optional.empty();
+                case NODE_FULL -> Optional.of("memory for requests (request.memory.bytes)");
+                case ADDRESS_FULL ->
+                    Optional.of("memory for requests from one address (request.memory.percent.per.address)");
+            };
+        }
     }
 
     public RequestMemory(NodeConfig.Limits limits) {

@@ -74,20 +74,17 @@ class BatchAppendsTest {
                 PEER);
     }
 
-    private static BatchOutcome outcome(BatchAppends appends, BatchAppend append) throws Exception {
-        var outcome = new CompletableFuture<BatchOutcome>();
+    private static AppendResult outcome(BatchAppends appends, BatchAppend append) throws Exception {
+        var outcome = new CompletableFuture<AppendResult>();
         appends.append(append, outcome::complete);
         return outcome.get(20, TimeUnit.SECONDS);
     }
 
-    private BatchRefusal refusal(BatchAppends appends, ByteBuffer batch) throws Exception {
+    private AppendRefusal refusal(BatchAppends appends, ByteBuffer batch) throws Exception {
         var outcome = outcome(appends, append(LedPartition.ID, batch, Optional.empty()));
-        return assertInstanceOf(BatchOutcome.Refused.class, outcome).refusal();
+        return assertInstanceOf(AppendResult.NotAppended.class, outcome).refusal();
     }
 
-    private static AppendResult result(BatchOutcome outcome) {
-        return assertInstanceOf(BatchOutcome.Decided.class, outcome).result();
-    }
 
     @Test
     void aBatchGoesIntoTheLogWhereItsWriterExpects() throws Exception {
@@ -95,14 +92,14 @@ class BatchAppendsTest {
             var appends = led.appends(memory, MUCH_FREE);
             for (var base : new Offset[] {Offset.ZERO, new Offset(2)}) {
                 var append = append(LedPartition.ID, batch(1, 2).build(), Optional.of(base));
-                var appended = assertInstanceOf(AppendResult.Appended.class, result(outcome(appends, append)));
+                var appended = assertInstanceOf(AppendResult.Appended.class, outcome(appends, append));
                 assertEquals(base, appended.baseOffset());
                 assertEquals(2, appended.recordCount());
             }
             var late = append(LedPartition.ID, batch(1).build(), Optional.of(Offset.ZERO));
             assertEquals(
                     new AppendResult.NotAppended(new AppendRefusal.UnexpectedOffset(Offset.ZERO, new Offset(4))),
-                    result(outcome(appends, late)));
+                    outcome(appends, late));
         }
     }
 
@@ -112,7 +109,7 @@ class BatchAppendsTest {
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF, new BrokerId(2)))) {
             var append = append(LedPartition.ID, batch(1).build(), Optional.of(new Offset(7)));
             var refused = assertInstanceOf(
-                    AppendResult.NotAppended.class, result(outcome(led.appends(memory, MUCH_FREE), append)));
+                    AppendResult.NotAppended.class, outcome(led.appends(memory, MUCH_FREE), append));
             assertInstanceOf(AppendRefusal.NotLeader.class, refused.refusal());
         }
     }
@@ -123,7 +120,7 @@ class BatchAppendsTest {
             var appends = led.appends(memory, MUCH_FREE);
             var farAhead = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(1000);
             var invalid = assertInstanceOf(
-                            BatchRefusal.InvalidBatch.class,
+                            AppendRefusal.InvalidBatch.class,
                             refusal(appends, batch(1, 2, farAhead).build()))
                     .verdict();
             assertEquals(BatchCheckResult.Reason.WRONG_TIMESTAMP, invalid.reason());
@@ -135,7 +132,7 @@ class BatchAppendsTest {
 
             var cut = batch(1).build();
             cut.limit(cut.limit() - 1);
-            var whole = assertInstanceOf(BatchRefusal.InvalidBatch.class, refusal(appends, cut))
+            var whole = assertInstanceOf(AppendRefusal.InvalidBatch.class, refusal(appends, cut))
                     .verdict();
             assertEquals(BatchCheckResult.Reason.WRONG_LENGTH, whole.reason());
             assertEquals(List.of(), whole.records());
@@ -150,7 +147,7 @@ class BatchAppendsTest {
             var otherNumber = new TopicPartition(LedPartition.ID.topicId(), 1);
             for (var id : List.of(otherTopic, otherNumber)) {
                 assertEquals(
-                        new BatchOutcome.Refused(new BatchRefusal.UnknownPartition()),
+                        new AppendResult.NotAppended(new AppendRefusal.UnknownPartition()),
                         outcome(appends, append(id, batch(1).build(), Optional.empty())));
             }
         }
@@ -161,17 +158,17 @@ class BatchAppendsTest {
         try (var led = led()) {
             var appends = led.appends(memory, MUCH_FREE);
             memory.take(PEER, 4_990);
-            assertEquals(refused(new BatchRefusal.AddressMemoryFull()), appends.admit(append()));
-            assertInstanceOf(AppendResult.Appended.class, result(outcome(appends, append())));
+            assertEquals(refused(new AppendRefusal.Overloaded("memory for requests from one address (request.memory.percent.per.address)")), appends.admit(append()));
+            assertInstanceOf(AppendResult.Appended.class, outcome(appends, append()));
             memory.release(PEER, 4_990);
             memory.take(Optional.empty(), 9_990);
-            assertEquals(refused(new BatchRefusal.NodeMemoryFull()), appends.admit(append()));
-            assertInstanceOf(AppendResult.Appended.class, result(outcome(appends, append())));
+            assertEquals(refused(new AppendRefusal.Overloaded("memory for requests (request.memory.bytes)")), appends.admit(append()));
+            assertInstanceOf(AppendResult.Appended.class, outcome(appends, append()));
             memory.release(Optional.empty(), 9_990);
         }
     }
 
-    private static BatchAppends.Admission refused(BatchRefusal refusal) {
+    private static BatchAppends.Admission refused(AppendRefusal refusal) {
         return new BatchAppends.Admission.Refused(refusal);
     }
 
@@ -182,7 +179,7 @@ class BatchAppendsTest {
     @Test
     void theLastOfADiskIsNotForProducers() throws Exception {
         try (var led = led()) {
-            assertEquals(new BatchRefusal.DiskFull(100), refusal(led.appends(memory, 99), batch(1).build()));
+            assertEquals(new AppendRefusal.DiskFull(100), refusal(led.appends(memory, 99), batch(1).build()));
         }
     }
 }

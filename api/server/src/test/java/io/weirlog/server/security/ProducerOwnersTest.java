@@ -11,11 +11,11 @@ import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.BatchAppends;
-import io.weirlog.server.partition.BatchOutcome;
 import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
@@ -57,17 +57,17 @@ class ProducerOwnersTest {
         var memory = new RequestMemory(10_000, 5_000);
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF))) {
             var appends = led.appends(memory, 1L << 40, OpenTransactions.NONE, authorizer);
-            assertInstanceOf(BatchOutcome.Refused.class, appendAsAnnsProducer(appends, NOBODY.provedToBe("bob")));
+            assertInstanceOf(AppendResult.NotAppended.class, appendAsAnnsProducer(appends, NOBODY.provedToBe("bob")));
             assertEquals(0, memory.bytesInUse());
-            assertInstanceOf(BatchOutcome.Decided.class, appendAsAnnsProducer(appends, ANN));
+            assertInstanceOf(AppendResult.Appended.class, appendAsAnnsProducer(appends, ANN));
         }
     }
 
-    private static BatchOutcome appendAsAnnsProducer(BatchAppends appends, ClientIdentity client) throws Exception {
+    private static AppendResult appendAsAnnsProducer(BatchAppends appends, ClientIdentity client) throws Exception {
         var batch = new RecordBatchBuilder(Compression.NONE, 128);
         batch.producer(ProducerOwners.ofClient(7, ANN), (short) 0, 0);
         batch.append(1, null, new byte[1], List.of());
-        var outcome = new CompletableFuture<BatchOutcome>();
+        var outcome = new CompletableFuture<AppendResult>();
         appends.append(
                 new BatchAppend(
                         LedPartition.ID,

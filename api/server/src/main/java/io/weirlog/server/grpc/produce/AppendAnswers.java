@@ -8,8 +8,6 @@ import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.RecordCodec;
-import io.weirlog.server.partition.BatchOutcome;
-import io.weirlog.server.partition.BatchRefusal;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AppendFailure;
 import io.weirlog.v1.AppendOutcome;
@@ -41,17 +39,14 @@ public final class AppendAnswers {
     io.weirlog.v1.AppendResult.Builder answer(String topic, TopicPartition id, LeaderAnswer answer) {
         return switch (answer) {
             case LeaderAnswer.Relayed(var result, var _) -> result.toBuilder().clearCorrelationId();
-            case LeaderAnswer.Own(var outcome) ->
-                switch (outcome) {
-                    case BatchOutcome.Decided(var result) -> decided(topic, id, result);
-                    case BatchOutcome.Refused(var refusal) ->
-                        notAppended(id.partition(), problem(topic, id, refusal)).toBuilder();
-                };
+            case LeaderAnswer.Own(AppendResult.NotAppended(AppendRefusal.ByBroker refusal)) ->
+                notAppended(id.partition(), problem(topic, id, refusal)).toBuilder();
+            case LeaderAnswer.Own(var result) -> decided(topic, id, result);
         };
     }
 
     /// Returns the error that a client gets for this result, if it is one.
-    public Optional<Problem> failure(String topic, TopicPartition id, BatchOutcome outcome) {
+    public Optional<Problem> failure(String topic, TopicPartition id, AppendResult outcome) {
         var answer = answer(topic, id, new LeaderAnswer.Own(outcome));
         return answer.hasFailure() ? Optional.of(answer.getFailure().getProblem()) : Optional.empty();
     }
@@ -66,7 +61,7 @@ public final class AppendAnswers {
                         .map(reused -> answer.setFailure(
                                 notAppended(ServerProblems.reusedSequence(reused.nextSequence(), reused.sequence()))))
                         .orElseGet(() -> answer.setAppended(repeated(repeated)));
-            case AppendResult.NotAppended(var refusal) -> answer.setFailure(notAppended(refused(topic, id, refusal)));
+            case AppendResult.NotAppended(var refusal) -> answer.setFailure(notAppended(problem(topic, id, refusal)));
             case AppendResult.Unknown unknown -> answer.setFailure(unknown(unknown));
         };
     }
@@ -79,29 +74,6 @@ public final class AppendAnswers {
             leaders = known;
         }
         return Objects.requireNonNull(known.named.computeIfAbsent(id, topics::leader));
-    }
-
-    /// What kept the batch from its partition.
-    Problem problem(String topic, TopicPartition id, BatchRefusal refusal) {
-        return switch (refusal) {
-            case BatchRefusal.InvalidBatch(var verdict) -> ServerProblems.invalidBatch(verdict);
-            case BatchRefusal.Transactional() -> ServerProblems.transactionalBatch();
-            case BatchRefusal.InternalTopic() -> ServerProblems.internalTopic(topic);
-            case BatchRefusal.UnknownPartition() -> topics.notLeader(topic, id);
-            case BatchRefusal.NoMemory full -> noMemory(full);
-            case BatchRefusal.DiskFull(var reserveBytes) ->
-                ServerProblems.diskFull(topic, id.partition(), reserveBytes);
-            case BatchRefusal.Failed() -> ServerProblems.internal("the append failed: see the broker's log");
-        };
-    }
-
-    static Problem noMemory(BatchRefusal.NoMemory refusal) {
-        return ServerProblems.overloaded(
-                switch (refusal) {
-                    case BatchRefusal.NodeMemoryFull() -> "memory for requests (request.memory.bytes)";
-                    case BatchRefusal.AddressMemoryFull() ->
-                        "memory for requests from one address (request.memory.percent.per.address)";
-                });
     }
 
     private static Appended appended(AppendResult.Appended result) {
@@ -191,8 +163,15 @@ public final class AppendAnswers {
                 .build();
     }
 
-    private Problem refused(String topic, TopicPartition id, AppendRefusal refusal) {
+    Problem problem(String topic, TopicPartition id, AppendRefusal refusal) {
         return switch (refusal) {
+            case AppendRefusal.InvalidBatch(var verdict) -> ServerProblems.invalidBatch(verdict);
+            case AppendRefusal.Transactional() -> ServerProblems.transactionalBatch();
+            case AppendRefusal.InternalTopic() -> ServerProblems.internalTopic(topic);
+            case AppendRefusal.UnknownPartition() -> topics.notLeader(topic, id);
+            case AppendRefusal.DiskFull(var reserveBytes) ->
+                ServerProblems.diskFull(topic, id.partition(), reserveBytes);
+            case AppendRefusal.Failed() -> ServerProblems.internal("the append failed: see the broker's log");
             case AppendRefusal.NotLeader _ -> topics.notLeader(topic, id);
             case AppendRefusal.NotEnoughReplicas(var inSync, var inSyncMin) ->
                 ServerProblems.retryable(Problems.problem(

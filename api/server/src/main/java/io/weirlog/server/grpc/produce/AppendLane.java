@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.partition.BatchOutcome;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.relay.Routes;
 import java.util.ArrayDeque;
@@ -32,7 +31,7 @@ import java.util.function.Consumer;
 final class AppendLane {
     /// For one that was never sent.
     private static final LeaderAnswer TOO_LATE =
-            new LeaderAnswer.Own(new BatchOutcome.Decided(new AppendResult.NotAppended(new AppendRefusal.TimedOut())));
+            new LeaderAnswer.Own(new AppendResult.NotAppended(new AppendRefusal.TimedOut()));
 
     private final Ways ways;
     private final ArrayDeque<PendingAppend> held = new ArrayDeque<>();

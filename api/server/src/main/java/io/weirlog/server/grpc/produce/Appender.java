@@ -105,10 +105,10 @@ final class Appender {
         }
         var taker = peer.get();
         var sizeBytes = order.sizeBytes();
-        var full = appends.takeMemory(taker, sizeBytes);
+        var full = memory.tryAcquire(taker, sizeBytes).limit();
         if (full.isPresent()) {
             // Nobody can tell yet whether the topic is there.
-            refuse(order, AppendAnswers.noMemory(full.get()), results);
+            refuse(order, ServerProblems.overloaded(full.get()), results);
             return Optional.empty();
         }
         return Optional.of(known.thenRun(() -> memory.release(taker, sizeBytes)));
@@ -158,9 +158,9 @@ final class Appender {
     private Prepared encodeInMemory(ClientAppend order, TopicImage topic, RecordList records) {
         var taker = peer.get();
         var sizeBytes = order.sizeBytes();
-        var full = appends.takeMemory(taker, sizeBytes);
+        var full = memory.tryAcquire(taker, sizeBytes).limit();
         if (full.isPresent()) {
-            return new Prepared.Refused(AppendAnswers.noMemory(full.get()));
+            return new Prepared.Refused(ServerProblems.overloaded(full.get()));
         }
         Prepared prepared;
         try {

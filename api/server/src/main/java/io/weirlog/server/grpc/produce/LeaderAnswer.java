@@ -2,21 +2,16 @@ package io.weirlog.server.grpc.produce;
 
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.partition.BatchOutcome;
 
 /// What became of an append at the broker that it was sent to.
 sealed interface LeaderAnswer {
     /// This broker's own partition was asked.
-    record Own(BatchOutcome outcome) implements LeaderAnswer {
+    record Own(AppendResult outcome) implements LeaderAnswer {
         @Override
         public Fate fate() {
             return switch (outcome) {
-                case BatchOutcome.Refused _ -> Fate.REFUSED;
-                case BatchOutcome.Decided(var result) ->
-                    switch (result) {
-                        case AppendResult.InLog _, AppendResult.Unknown _ -> Fate.PERHAPS_IN_LOG;
-                        case AppendResult.NotAppended(var refusal) -> fate(refusal);
-                    };
+                case AppendResult.InLog _, AppendResult.Unknown _ -> Fate.PERHAPS_IN_LOG;
+                case AppendResult.NotAppended(var refusal) -> fate(refusal);
             };
         }
 
@@ -24,6 +19,7 @@ sealed interface LeaderAnswer {
             return switch (refusal) {
                 case AppendRefusal.NotLeader _, AppendRefusal.ShuttingDown _ -> Fate.NOT_HERE;
                 case AppendRefusal.UnexpectedOffset _,
+                        AppendRefusal.ByBroker _,
                         AppendRefusal.Importing _,
                         AppendRefusal.NotImporting _,
                         AppendRefusal.OutOfOrderSequence _,

@@ -142,7 +142,8 @@ public final class TransactionApi {
     private CompletableFuture<WriteResponse> write(WriteRequest request) {
         ProblemException.throwIfPresent(unsupported());
         var client = Optional.of(RequestOrigin.current().client());
-        ProblemException.throwIfPresent(full(memory.tryAcquire(client, request.getSerializedSize())));
+        ProblemException.throwIfPresent(
+                memory.tryAcquire(client, request.getSerializedSize()).limit().map(ServerProblems::overloaded));
         var begun = new Release(client, request.getSerializedSize());
         return topics.onceKnown(WritePlans.names(request), () -> write(request, begun));
     }
@@ -166,16 +167,6 @@ public final class TransactionApi {
             begun.run();
             throw e;
         }
-    }
-
-    private static Optional<Problem> full(RequestMemory.Room room) {
-        return switch (room) {
-            case TAKEN -> Optional.empty();
-            case NODE_FULL -> Optional.of(ServerProblems.overloaded("memory for requests (request.memory.bytes)"));
-            case ADDRESS_FULL ->
-                Optional.of(ServerProblems.overloaded(
-                        "memory for requests from one address (request.memory.percent.per.address)"));
-        };
     }
 
     /// Gives the memory back once: from then on the appends have their own.

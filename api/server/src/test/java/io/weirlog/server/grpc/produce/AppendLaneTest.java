@@ -13,7 +13,6 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.partition.BatchAppend;
-import io.weirlog.server.partition.BatchOutcome;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.partition.MemoryShare;
 import io.weirlog.server.request.RequestMemory;
@@ -120,7 +119,7 @@ class AppendLaneTest {
     }
 
     private static LeaderAnswer decided(AppendResult result) {
-        return new LeaderAnswer.Own(new BatchOutcome.Decided(result));
+        return new LeaderAnswer.Own(result);
     }
 
     private void answer(int number, LeaderAnswer answer) {
