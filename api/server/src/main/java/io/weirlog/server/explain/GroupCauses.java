@@ -1,5 +1,6 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.GroupDelay;
 import io.weirlog.v1.GroupDelayKind;
@@ -99,9 +100,7 @@ public final class GroupCauses {
                 : Optional.of(new GroupFinding.WithoutMembers(
                         group.getGroupId(),
                         group.hasEmptySince()
-                                ? Optional.of(Since.exactly(Instant.ofEpochSecond(
-                                        group.getEmptySince().getSeconds(),
-                                        group.getEmptySince().getNanos())))
+                                ? Optional.of(Since.exactly(ProtoTimes.instant(group.getEmptySince())))
                                 : Optional.empty(),
                         unread));
     }

@@ -1,10 +1,10 @@
 package io.weirlog.server.explain;
 
 import com.google.protobuf.Timestamp;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.TransactionEnder;
 import io.weirlog.v1.TransactionState;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +46,6 @@ public final class TransactionCauses {
     }
 
     private static Optional<Since> since(Timestamp time) {
-        return Optional.of(Since.exactly(Instant.ofEpochSecond(time.getSeconds(), time.getNanos())));
+        return Optional.of(Since.exactly(ProtoTimes.instant(time)));
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc;
 
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.Throttled;
 import java.time.Duration;
@@ -117,11 +118,7 @@ public final class StreamQuota implements AutoCloseable {
     }
 
     private void tell(Duration delay) {
-        tell.accept(Throttled.newBuilder()
-                .setDelay(com.google.protobuf.Duration.newBuilder()
-                        .setSeconds(delay.getSeconds())
-                        .setNanos(delay.getNano()))
-                .build());
+        tell.accept(Throttled.newBuilder().setDelay(ProtoTimes.duration(delay)).build());
     }
 
     private void lookLater() {

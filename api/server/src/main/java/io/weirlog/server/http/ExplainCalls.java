@@ -3,6 +3,7 @@ package io.weirlog.server.http;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.grpc.Channel;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.ClusterSubject;
@@ -11,7 +12,6 @@ import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.Finding;
 import io.weirlog.v1.PartitionSubject;
 import io.weirlog.v1.UserSubject;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -137,8 +137,7 @@ final class ExplainCalls {
         json.addProperty("kind", finding.getKind().name().replaceFirst("^FINDING_KIND_", ""));
         json.addProperty("what", finding.getWhat());
         if (finding.hasSince()) {
-            var since = Instant.ofEpochSecond(
-                    finding.getSince().getSeconds(), finding.getSince().getNanos());
+            var since = ProtoTimes.instant(finding.getSince());
             json.addProperty("since", since.toString());
             json.addProperty("since_earlier", finding.getSinceEarlier());
         }

@@ -2,6 +2,7 @@ package io.weirlog.server.http;
 
 import com.google.gson.JsonObject;
 import io.grpc.Status;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.AppendFailure;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
@@ -52,10 +53,7 @@ final class HttpErrors {
             error.add("metadata", metadata);
         }
         if (problem.hasRetryDelay()) {
-            error.addProperty(
-                    "retry_after_ms",
-                    problem.getRetryDelay().getSeconds() * 1000
-                            + problem.getRetryDelay().getNanos() / 1_000_000);
+            error.addProperty("retry_after_ms", ProtoTimes.millis(problem.getRetryDelay()));
         }
         return error;
     }

@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.Units;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
@@ -21,7 +22,6 @@ import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.LinkedHashSet;
@@ -79,10 +79,7 @@ final class RecordsJson {
 
     static Duration proto(java.time.Duration duration) {
         var millis = duration.toMillis();
-        return Duration.newBuilder()
-                .setSeconds(millis / 1000)
-                .setNanos((int) (millis % 1000) * 1_000_000)
-                .build();
+        return ProtoTimes.duration(millis);
     }
 
     private static Acks acks(String text) throws HttpRefusal {
@@ -191,10 +188,7 @@ final class RecordsJson {
     private static Timestamp timestamp(String text, String where) throws HttpRefusal {
         try {
             var time = Units.parseTime(text);
-            return Timestamp.newBuilder()
-                    .setSeconds(time.getEpochSecond())
-                    .setNanos(time.getNano())
-                    .build();
+            return ProtoTimes.timestamp(time);
         } catch (DateTimeParseException e) {
             throw HttpRefusal.of("'timestamp' of " + where + " must be like 2026-01-31T12:00:00Z");
         }
@@ -286,7 +280,7 @@ final class RecordsJson {
     /// Whatever a record's time is: one beyond all calendars is told in seconds.
     private static String text(Timestamp time) {
         try {
-            return Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString();
+            return ProtoTimes.instant(time).toString();
         } catch (DateTimeException e) {
             return time.getSeconds() + "s";
         }

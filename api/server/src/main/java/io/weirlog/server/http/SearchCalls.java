@@ -1,6 +1,6 @@
 package io.weirlog.server.http;
 
-import com.google.protobuf.Timestamp;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.Units;
 import io.weirlog.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.weirlog.v1.ConsumerServiceGrpc.ConsumerServiceBlockingStub;
@@ -207,8 +207,7 @@ final class SearchCalls {
         }
         try {
             var time = Units.parseTime(from);
-            var timestamp =
-                    Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano());
+            var timestamp = ProtoTimes.timestamp(time);
             var since = StartPosition.newBuilder().setTimestamp(timestamp).build();
             // Where no record is that young, there is nothing to read yet.
             ends.positions.putAll(listed(scope, partitions, since).positions);

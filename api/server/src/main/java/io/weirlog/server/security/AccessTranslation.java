@@ -1,7 +1,6 @@
 package io.weirlog.server.security;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.HostPattern;
@@ -14,6 +13,7 @@ import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
@@ -79,9 +79,7 @@ public final class AccessTranslation {
         return TokenSummary.newBuilder()
                 .setId(token.id())
                 .setUser(token.user())
-                .setExpireTime(Timestamp.newBuilder()
-                        .setSeconds(expiry.getEpochSecond())
-                        .setNanos(expiry.getNano()))
+                .setExpireTime(ProtoTimes.timestamp(expiry))
                 .setDescription(token.description())
                 .build();
     }

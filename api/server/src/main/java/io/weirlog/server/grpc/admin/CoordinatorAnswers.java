@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.admin;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.grpc.group.GroupsApi;
@@ -18,7 +19,6 @@ import io.weirlog.v1.Problem;
 import io.weirlog.v1.TransactionState;
 import io.weirlog.v1.TransactionSummary;
 import io.weirlog.wire.Problems;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,11 +80,7 @@ final class CoordinatorAnswers {
     private static Snapshot.Transaction transaction(TransactionSummary summary, CallRights rights) {
         return new Snapshot.Transaction(
                 Optional.of(summary.getTransactionalId()).filter(id -> rights.sees(ResourceType.TRANSACTIONAL_ID, id)),
-                summary.hasBeginTime()
-                        ? Optional.of(Instant.ofEpochSecond(
-                                summary.getBeginTime().getSeconds(),
-                                summary.getBeginTime().getNanos()))
-                        : Optional.empty());
+                summary.hasBeginTime() ? Optional.of(ProtoTimes.instant(summary.getBeginTime())) : Optional.empty());
     }
 
     private static <R> CompletableFuture<R> soon(CompletableFuture<R> answer) {

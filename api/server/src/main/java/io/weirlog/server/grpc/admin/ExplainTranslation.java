@@ -1,11 +1,10 @@
 package io.weirlog.server.grpc.admin;
 
-import com.google.protobuf.Timestamp;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.explain.Explanation;
 import io.weirlog.server.explain.Words;
 import io.weirlog.v1.ExplainResponse;
 import io.weirlog.v1.Finding;
-import java.time.Instant;
 
 /// Explanations as messages.
 final class ExplainTranslation {
@@ -32,14 +31,8 @@ final class ExplainTranslation {
                 .addAllCommands(telling.commands())
                 .putAllAbout(telling.about());
         finding.since()
-                .ifPresent(since -> message.setSince(timestamp(since.at())).setSinceEarlier(since.orEarlier()));
+                .ifPresent(since ->
+                        message.setSince(ProtoTimes.timestamp(since.at())).setSinceEarlier(since.orEarlier()));
         return message.build();
-    }
-
-    private static Timestamp timestamp(Instant at) {
-        return Timestamp.newBuilder()
-                .setSeconds(at.getEpochSecond())
-                .setNanos(at.getNano())
-                .build();
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc.admin;
 
-import com.google.protobuf.Duration;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -19,6 +18,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.quorum.MetadataQuorum;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.request.ProblemException;
@@ -148,9 +148,7 @@ public final class QuorumApi {
                                 .setMatchEnd(progress.matchEnd())
                                 .setNextIndex(progress.nextIndex())
                                 .setLagEntries(progress.lagEntries())
-                                .setSinceLastContact(Duration.newBuilder()
-                                        .setSeconds(progress.lastContact().toSeconds())
-                                        .setNanos(progress.lastContact().toNanosPart()))));
+                                .setSinceLastContact(ProtoTimes.duration(progress.lastContact()))));
         return controller.build();
     }
 

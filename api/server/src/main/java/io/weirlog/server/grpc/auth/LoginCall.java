@@ -1,10 +1,10 @@
 package io.weirlog.server.grpc.auth;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.security.AccessProblems;
 import io.weirlog.server.security.Authenticator.ScramExchange;
@@ -15,6 +15,7 @@ import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -71,9 +72,7 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
             var millis = session.expiresAt().toEpochMilli();
             if (over.complete(null)) {
                 answers.onNext(answer.setToken(session.token())
-                        .setExpireTime(Timestamp.newBuilder()
-                                .setSeconds(millis / 1000)
-                                .setNanos((int) (millis % 1000) * 1_000_000))
+                        .setExpireTime(ProtoTimes.timestamp(Instant.ofEpochMilli(millis)))
                         .build());
                 answers.onCompleted();
             }

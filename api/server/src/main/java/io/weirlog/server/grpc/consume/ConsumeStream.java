@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.NodeFacts;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.auth.CallRights;
@@ -377,7 +378,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             draining = true;
             var millis = membership != null ? Math.min(grace.toMillis(), MEMBER_GRACE_MAX.toMillis()) : 0;
             responses.send(ConsumeResponse.newBuilder()
-                    .setDraining(Draining.newBuilder().setGrace(GroupMembership.duration(millis)))
+                    .setDraining(Draining.newBuilder().setGrace(ProtoTimes.duration(millis)))
                     .build());
             if (millis == 0) {
                 fail(ServerProblems.shuttingDown());

@@ -4,6 +4,7 @@ import com.google.protobuf.Duration;
 import io.grpc.Status;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.group.GroupPort;
 import io.weirlog.server.request.ProblemException;
@@ -134,8 +135,8 @@ final class GroupMembership {
                 .setTopicPattern(group.getTopicPattern())
                 .setClientId(initial.getClientId())
                 .setRack(initial.getRack())
-                .setSessionTimeout(duration(sessionMillis))
-                .setRebalanceTimeout(duration(rebalanceMillis))
+                .setSessionTimeout(ProtoTimes.duration(sessionMillis))
+                .setRebalanceTimeout(ProtoTimes.duration(rebalanceMillis))
                 // By its number: this broker may not know it, and the coordinator may.
                 .setAssignorValue(group.getAssignorValue())
                 .build();
@@ -143,13 +144,6 @@ final class GroupMembership {
 
     private static long millis(boolean given, Duration duration, long otherwise) {
         return given ? duration.getSeconds() * 1000 + duration.getNanos() / 1_000_000 : otherwise;
-    }
-
-    static Duration duration(long millis) {
-        return Duration.newBuilder()
-                .setSeconds(millis / 1000)
-                .setNanos((int) (millis % 1000) * 1_000_000)
-                .build();
     }
 
     /// Joins the group.
@@ -168,7 +162,7 @@ final class GroupMembership {
                 .setMemberEpoch(memberEpoch)
                 .setInstanceId(group.getInstanceId())
                 .addAllOwned(PendingAssignments.messages(owned.values()))
-                .setMaxWait(duration(newsMillis));
+                .setMaxWait(ProtoTimes.duration(newsMillis));
         if (memberEpoch == 0) {
             request.setSubscription(subscription);
         }

@@ -8,6 +8,7 @@ import io.weirlog.log.OffsetRange;
 import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.server.partition.AbortedBatches;
@@ -109,7 +110,7 @@ public final class PartitionReader {
         var backlog = reads.backlog(cursor.id, cursor.position, false);
         backlog.map(Backlog::firstMillis).orElseGet(OptionalLong::empty).ifPresent(time -> {
             var millis = Math.max(0, nowMillis - time);
-            lag.setAge(Duration.newBuilder().setSeconds(millis / 1000).setNanos((int) (millis % 1000) * 1_000_000));
+            lag.setAge(ProtoTimes.duration(millis));
         });
         return Optional.of(lag.build());
     }

@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.consume;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -241,9 +242,7 @@ final class RelayedFetch {
                 .setRouting(Routing.ROUTING_LEADER_ONLY)
                 .setMinBytes(bytesMin)
                 .setMaxBytes(bytesMax)
-                .setMaxWait(com.google.protobuf.Duration.newBuilder()
-                        .setSeconds(waitMillis / 1000)
-                        .setNanos((int) (waitMillis % 1000) * 1_000_000));
+                .setMaxWait(ProtoTimes.duration(waitMillis));
         indexes.forEach(index -> request.addPartitions(task.request().getPartitions(index)));
         return request.build();
     }

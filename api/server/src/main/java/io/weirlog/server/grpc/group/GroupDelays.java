@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.group;
 
 import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.GroupDelay;
 import io.weirlog.v1.GroupDelayKind;
 import java.util.Collection;
@@ -22,9 +23,9 @@ final class GroupDelays {
                         .setKind(GroupDelayKind.GROUP_DELAY_KIND_REVOKING)
                         .setMemberId(revoking.member().value())
                         .addAllPartitions(GroupTopics.messages(revoking.partitions(), image))
-                        .setLastsFor(GroupResponses.duration(revoking.heldMillis()))
-                        .setSilentFor(GroupResponses.duration(revoking.silentMillis()))
-                        .setEndsWithin(GroupResponses.duration(revoking.fencedMillis()))
+                        .setLastsFor(ProtoTimes.duration(revoking.heldMillis()))
+                        .setSilentFor(ProtoTimes.duration(revoking.silentMillis()))
+                        .setEndsWithin(ProtoTimes.duration(revoking.fencedMillis()))
                         .build();
             case io.weirlog.coordinator.group.GroupDelay.Waiting waiting ->
                 GroupDelay.newBuilder()
@@ -37,8 +38,8 @@ final class GroupDelays {
                 GroupDelay.newBuilder()
                         .setKind(GroupDelayKind.GROUP_DELAY_KIND_JOINING)
                         .addAllAwaitedMemberIds(names(joining.missing()))
-                        .setLastsFor(GroupResponses.duration(joining.lastsMillis()))
-                        .setEndsWithin(GroupResponses.duration(joining.endsMillis()))
+                        .setLastsFor(ProtoTimes.duration(joining.lastsMillis()))
+                        .setEndsWithin(ProtoTimes.duration(joining.endsMillis()))
                         .setCause(joining.cause())
                         .build();
             case io.weirlog.coordinator.group.GroupDelay.Assigning assigning ->

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.group;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.GroupLag;
@@ -112,16 +113,10 @@ final class GroupLags {
             if (lag == 0) {
                 answer.setLagAge(Duration.getDefaultInstance());
             } else if (unread.hasTimestamp()) {
-                answer.setLagAge(duration(Math.max(0, nowMillis - RecordCodec.millis(unread.getTimestamp()))));
+                answer.setLagAge(
+                        ProtoTimes.duration(Math.max(0, nowMillis - RecordCodec.millis(unread.getTimestamp()))));
             }
         }
         return answer.build();
-    }
-
-    private static Duration duration(long millis) {
-        return Duration.newBuilder()
-                .setSeconds(millis / 1000)
-                .setNanos((int) (millis % 1000) * 1_000_000)
-                .build();
     }
 }

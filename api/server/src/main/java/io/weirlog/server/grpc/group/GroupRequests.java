@@ -12,6 +12,7 @@ import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.coordinator.CoordinatorCall.Read;
@@ -67,7 +68,7 @@ public final class GroupRequests {
                 instance,
                 metadata,
                 GroupTopics.known(request.getOwnedList(), image),
-                Math.max(0, millis(request.getMaxWait()))));
+                Math.max(0, ProtoTimes.millis(request.getMaxWait()))));
     }
 
     private static MemberMetadata metadata(MemberSubscription subscription, Optional<InstanceId> instance) {
@@ -210,11 +211,7 @@ public final class GroupRequests {
     }
 
     private static int intMillis(Duration duration) {
-        return Math.clamp(millis(duration), Integer.MIN_VALUE, Integer.MAX_VALUE);
+        return Math.clamp(ProtoTimes.millis(duration), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    static long millis(Duration duration) {
-        return Math.clamp(duration.getSeconds(), -1_000_000_000L, 1_000_000_000L) * 1000
-                + duration.getNanos() / 1_000_000;
-    }
 }

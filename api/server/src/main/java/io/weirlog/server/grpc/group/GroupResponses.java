@@ -2,7 +2,6 @@ package io.weirlog.server.grpc.group;
 
 import static io.weirlog.coordinator.group.CommittedOffset.EARLIEST;
 
-import com.google.protobuf.Duration;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.AssignorKind;
 import io.weirlog.coordinator.group.ClassicReply;
@@ -10,6 +9,7 @@ import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.group.GroupProblems;
 import io.weirlog.server.grpc.RecordCodec;
@@ -52,9 +52,9 @@ final class GroupResponses {
                 .setMemberEpoch(membership.epoch())
                 .addAllAssigned(GroupTopics.messages(membership.assigned(), image))
                 .addAllRevoking(GroupTopics.messages(membership.revoking(), image))
-                .setHeartbeatInterval(duration(membership.heartbeatMillis()))
+                .setHeartbeatInterval(ProtoTimes.duration(membership.heartbeatMillis()))
                 .setCoordinator(coordinator);
-        membership.revokeMillis().ifPresent(millis -> response.setRevokeWithin(duration(millis)));
+        membership.revokeMillis().ifPresent(millis -> response.setRevokeWithin(ProtoTimes.duration(millis)));
         return response.build();
     }
 
@@ -214,8 +214,8 @@ final class GroupResponses {
                 .addAllTopics(metadata.subscription().topics())
                 .setClientId(metadata.clientId())
                 .setRack(metadata.rack())
-                .setSessionTimeout(duration(metadata.sessionMillis()))
-                .setRebalanceTimeout(duration(metadata.rebalanceMillis()))
+                .setSessionTimeout(ProtoTimes.duration(metadata.sessionMillis()))
+                .setRebalanceTimeout(ProtoTimes.duration(metadata.rebalanceMillis()))
                 .setAssignor(assignor(metadata.assignor()));
         metadata.subscription().pattern().ifPresent(subscription::setTopicPattern);
         return GroupMember.newBuilder()
@@ -227,7 +227,7 @@ final class GroupResponses {
                 .addAllAssigned(GroupTopics.messages(member.current().assigned().keySet(), image))
                 .addAllRevoking(GroupTopics.messages(member.current().revoking().keySet(), image))
                 .addAllTarget(GroupTopics.messages(member.target(), image))
-                .setSilentFor(duration(member.silentMillis()))
+                .setSilentFor(ProtoTimes.duration(member.silentMillis()))
                 .build();
     }
 
@@ -244,16 +244,10 @@ final class GroupResponses {
                 .setSubscription(MemberSubscription.newBuilder()
                         .addAllTopics(metadata.topics())
                         .setClientId(metadata.clientId())
-                        .setSessionTimeout(duration(metadata.sessionMillis()))
-                        .setRebalanceTimeout(duration(metadata.rebalanceMillis())))
-                .setSilentFor(duration(member.silentMillis()))
+                        .setSessionTimeout(ProtoTimes.duration(metadata.sessionMillis()))
+                        .setRebalanceTimeout(ProtoTimes.duration(metadata.rebalanceMillis())))
+                .setSilentFor(ProtoTimes.duration(member.silentMillis()))
                 .build();
     }
 
-    static Duration duration(long millis) {
-        return Duration.newBuilder()
-                .setSeconds(Math.floorDiv(millis, 1000L))
-                .setNanos(Math.floorMod(millis, 1000) * 1_000_000)
-                .build();
-    }
 }

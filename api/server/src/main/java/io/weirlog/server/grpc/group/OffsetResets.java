@@ -4,6 +4,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
@@ -159,7 +160,7 @@ public final class OffsetResets {
         var position = StartPosition.newBuilder();
         return switch (reset.getToCase()) {
             case AGE ->
-                position.setTimestamp(RecordCodec.timestamp(clock.millis() - GroupRequests.millis(reset.getAge())))
+                position.setTimestamp(RecordCodec.timestamp(clock.millis() - ProtoTimes.millis(reset.getAge())))
                         .build();
             case POSITION ->
                 reset.getPosition().hasTimestamp()

@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc.transaction;
 
-import com.google.protobuf.Duration;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
@@ -12,6 +11,7 @@ import io.weirlog.internal.v1.BeginWriteRequest;
 import io.weirlog.internal.v1.CommitWriteRequest;
 import io.weirlog.internal.v1.WriteBegun;
 import io.weirlog.internal.v1.WriteDone;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
@@ -220,9 +220,7 @@ public final class AtomicWrites {
                     .setTopicId(TopicLookup.bytes(part.id().topicId()))
                     .setPartition(part.id().partition())
                     .setAcks(Acks.ACKS_ALL)
-                    .setTimeout(Duration.newBuilder()
-                            .setSeconds(millis / 1_000)
-                            .setNanos((int) (millis % 1_000) * 1_000_000))
+                    .setTimeout(ProtoTimes.duration(millis))
                     .setProducer(ProducerSequence.newBuilder()
                             .setProducerId(transaction.getProducer().getProducerId())
                             .setProducerEpoch(transaction.getProducer().getProducerEpoch()))

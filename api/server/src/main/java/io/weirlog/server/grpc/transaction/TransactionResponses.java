@@ -1,11 +1,11 @@
 package io.weirlog.server.grpc.transaction;
 
-import com.google.protobuf.Duration;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.EndedTransaction;
 import io.weirlog.coordinator.transaction.Phase;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.server.grpc.group.GroupTopics;
 import io.weirlog.v1.DescribeTransactionResponse;
@@ -37,11 +37,11 @@ final class TransactionResponses {
         var state = described.state();
         var message = DescribeTransactionResponse.newBuilder()
                 .setSummary(summary(described.summary(), coordinator))
-                .setTimeout(duration(state.timeoutMillis()))
+                .setTimeout(ProtoTimes.duration(state.timeoutMillis()))
                 .addAllPartitions(GroupTopics.messages(partitions(state.phase()), image))
                 .setUsedTime(RecordCodec.timestamp(state.usedMillis()));
         state.last().map(TransactionResponses::ender).ifPresent(message::setLastEndedBy);
-        described.abortMillis().ifPresent(millis -> message.setAbortedWithin(duration(millis)));
+        described.abortMillis().ifPresent(millis -> message.setAbortedWithin(ProtoTimes.duration(millis)));
         return message.build();
     }
 
@@ -60,12 +60,5 @@ final class TransactionResponses {
             case TAKEOVER -> TransactionEnder.TRANSACTION_ENDER_TAKEOVER;
             case OPERATOR -> TransactionEnder.TRANSACTION_ENDER_OPERATOR;
         };
-    }
-
-    private static Duration duration(long millis) {
-        return Duration.newBuilder()
-                .setSeconds(millis / 1_000)
-                .setNanos((int) (millis % 1_000) * 1_000_000)
-                .build();
     }
 }

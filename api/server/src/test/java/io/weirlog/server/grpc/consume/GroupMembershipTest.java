@@ -12,6 +12,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.group.GroupProblems;
 import io.weirlog.server.grpc.group.GroupPort;
 import io.weirlog.server.partition.TopicLookup;
@@ -66,7 +67,7 @@ class GroupMembershipTest {
             ConsumeInitial.newBuilder()
                     .setGroup(GroupSubscription.newBuilder()
                             .setGroupId("readers")
-                            .setSessionTimeout(GroupMembership.duration(20)))
+                            .setSessionTimeout(ProtoTimes.duration(20)))
                     .build());
 
     /// One request and its answer.
