@@ -10,6 +10,15 @@ import java.util.UUID;
 public final class Uuids {
     private Uuids() {}
 
+    public static ByteString bytes(TopicId id) {
+        return ByteString.copyFrom(id.toBytes());
+    }
+
+    /// Empty unless it has 16 bytes.
+    public static Optional<TopicId> topicId(ByteString bytes) {
+        return uuid(bytes).map(TopicId::new);
+    }
+
     public static ByteString bytes(UUID id) {
         return ByteString.copyFrom(new TopicId(id).toBytes());
     }

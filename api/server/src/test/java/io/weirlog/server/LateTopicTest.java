@@ -21,6 +21,7 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.sync.SyncConfig;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
@@ -88,7 +89,7 @@ class LateTopicTest {
             var response = HeartbeatResponse.newBuilder().setMemberEpoch(1);
             for (var topic : List.of(KNOWN, LATE)) {
                 response.addAssigned(TopicPartitions.newBuilder()
-                        .setTopicId(TopicLookup.bytes(topic))
+                        .setTopicId(Uuids.bytes(topic))
                         .addPartitions(0));
             }
             return CompletableFuture.completedFuture(response.build());

@@ -7,8 +7,8 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.listener.ServedBroker;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.DeleteTopicRequest;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +95,7 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
             var id = ClusterView.id(wanted.topicId());
             topics.onceKnown(List.of(), List.of(id)).join();
             var topic = topics.image().topic(id).orElseThrow(() -> Errors.UNKNOWN_TOPIC_ID.exception());
-            request.setName(topic.name()).setTopicId(TopicLookup.bytes(topic.id()));
+            request.setName(topic.name()).setTopicId(Uuids.bytes(topic.id()));
         } else {
             request.setName(wanted.name());
         }

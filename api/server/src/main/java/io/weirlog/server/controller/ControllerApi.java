@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `weirlog.internal.v1.ControllerService`: translates.
 public final class ControllerApi extends ControllerServiceGrpc.ControllerServiceImplBase {
-    private static final int ID_BYTES = 16;
 
     private final NodeIdentity identity;
     private final Controllers controllers;
@@ -173,7 +172,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
 
     private Optional<Problem> check(HeartbeatRequest request) {
         return identity.check(request.getCaller())
-                .or(() -> request.getIncarnation().size() != ID_BYTES
+                .or(() -> request.getIncarnation().size() != TopicId.BYTES
                                 || request.getBrokerEpoch() < 0
                                 || request.getMetadataIndex() < 0
                         ? Optional.of(ServerProblems.invalidRequest("a heartbeat that cannot be"))

@@ -1,6 +1,5 @@
 package io.weirlog.server.controller;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -9,6 +8,7 @@ import io.weirlog.internal.v1.SlowDirectory;
 import io.weirlog.internal.v1.SlowDirectoryState;
 import io.weirlog.internal.v1.TopicPartitions;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.server.Uuids;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,7 +20,6 @@ import java.util.Set;
 
 /// Translates what heartbeats and their answers say of slow disks. Entries that make no sense are skipped.
 final class DiskMessages {
-    private static final int ID_BYTES = 16;
 
     private DiskMessages() {}
 
@@ -67,8 +66,7 @@ final class DiskMessages {
         var topics = new LinkedHashMap<TopicId, TopicPartitions.Builder>();
         for (var id : partitions) {
             topics.computeIfAbsent(
-                            id.topicId(),
-                            topic -> TopicPartitions.newBuilder().setTopicId(ByteString.copyFrom(topic.toBytes())))
+                            id.topicId(), topic -> TopicPartitions.newBuilder().setTopicId(Uuids.bytes(topic)))
                     .addPartitions(id.partition());
         }
         return topics.values().stream().map(TopicPartitions.Builder::build).toList();
@@ -77,7 +75,7 @@ final class DiskMessages {
     private static List<TopicPartition> partitions(List<TopicPartitions> topics) {
         var partitions = new ArrayList<TopicPartition>();
         for (var topic : topics) {
-            if (topic.getTopicId().size() == ID_BYTES) {
+            if (topic.getTopicId().size() == TopicId.BYTES) {
                 var id = TopicId.fromBytes(topic.getTopicId().toByteArray());
                 topic.getPartitionsList().stream()
                         .filter(number -> number >= 0)

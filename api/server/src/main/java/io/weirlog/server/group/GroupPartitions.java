@@ -6,6 +6,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.CurrentAssignment;
 import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.GroupCurrentRecord;
 import io.weirlog.storage.v1.GroupOwnedTopicRecord;
 import io.weirlog.storage.v1.GroupTargetRecord;
@@ -25,7 +26,7 @@ final class GroupPartitions {
         for (var partition : partitions) {
             topics.computeIfAbsent(
                             partition.topicId(),
-                            id -> GroupTopicRecord.newBuilder().setTopicId(ByteString.copyFrom(id.toBytes())))
+                            id -> GroupTopicRecord.newBuilder().setTopicId(Uuids.bytes(id)))
                     .addPartitions(partition.partition());
         }
         var record = GroupTargetRecord.newBuilder();
@@ -76,7 +77,7 @@ final class GroupPartitions {
         NavigableMap<TopicId, GroupOwnedTopicRecord.Builder> topics = new TreeMap<>();
         partitions.forEach((partition, since) -> topics.computeIfAbsent(
                         partition.topicId(),
-                        id -> GroupOwnedTopicRecord.newBuilder().setTopicId(ByteString.copyFrom(id.toBytes())))
+                        id -> GroupOwnedTopicRecord.newBuilder().setTopicId(Uuids.bytes(id)))
                 .addPartitions(partition.partition())
                 .addSinceEpochs(since));
         return topics.values().stream()

@@ -144,7 +144,7 @@ public final class GroupRecordCodec {
 
     private static GroupOffsetKeyRecord key(TopicPartition partition) {
         return GroupOffsetKeyRecord.newBuilder()
-                .setTopicId(ByteString.copyFrom(partition.topicId().toBytes()))
+                .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .build();
     }
@@ -156,7 +156,7 @@ public final class GroupRecordCodec {
     private static GroupPendingOffsetKeyRecord key(long producerId, TopicPartition partition) {
         return GroupPendingOffsetKeyRecord.newBuilder()
                 .setProducerId(producerId)
-                .setTopicId(ByteString.copyFrom(partition.topicId().toBytes()))
+                .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.weirlog.server.group;
 
+import io.weirlog.common.Futures;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
@@ -85,9 +86,7 @@ public final class LocalGroups {
         var asked = coordinators.partitions().stream()
                 .map(partition -> coordinators.ask(partition, bounded))
                 .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                .thenApply(
-                        _ -> merged(asked.stream().map(CompletableFuture::join).toList(), countMax));
+        return Futures.all(asked).thenApply(done -> merged(done, countMax));
     }
 
     private static Answer<GroupReply> merged(List<Answer<GroupReply>> answers, int countMax) {

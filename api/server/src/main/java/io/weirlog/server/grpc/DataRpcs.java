@@ -11,12 +11,12 @@ import static io.weirlog.server.grpc.RpcTable.identity;
 import static io.weirlog.server.grpc.RpcTable.topics;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.security.TopicPatterns;
 import io.weirlog.v1.AppendRequest;
@@ -31,7 +31,6 @@ import io.weirlog.v1.TopicPartitions;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// What methods take that write, read, and keep what groups and transactions are at: as in Kafka.
@@ -50,20 +49,23 @@ final class DataRpcs {
     private static Stream<Rpc> producer() {
         return Stream.of(
                 Rpc.reading(
-                        ProducerServiceGrpc.getAppendMethod(),
-                        "WRITE topic; with a transaction, WRITE transactional id",
-                        DataRpcs::append).withoutHttp().counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
+                                ProducerServiceGrpc.getAppendMethod(),
+                                "WRITE topic; with a transaction, WRITE transactional id",
+                                DataRpcs::append)
+                        .withoutHttp()
+                        .counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
                 // Each append is judged by itself, by the stream: one that is refused does not end it.
                 Rpc.reading(
                         ProducerServiceGrpc.getProduceMethod(),
                         "WRITE some topic; for each append as Append",
                         _ -> WRITE_SOME),
                 Rpc.reading(
-                        ProducerServiceGrpc.getInitProducerMethod(),
-                        "WRITE some topic, or IDEMPOTENT_WRITE cluster",
-                        _ -> List.of(new RequiredPermission.Either(
-                                new RequiredPermission.Some(WRITE, ResourceType.TOPIC),
-                                RequiredPermission.cluster(IDEMPOTENT_WRITE)))).withoutHttp());
+                                ProducerServiceGrpc.getInitProducerMethod(),
+                                "WRITE some topic, or IDEMPOTENT_WRITE cluster",
+                                _ -> List.of(new RequiredPermission.Either(
+                                        new RequiredPermission.Some(WRITE, ResourceType.TOPIC),
+                                        RequiredPermission.cluster(IDEMPOTENT_WRITE))))
+                        .withoutHttp());
     }
 
     private static List<RequiredPermission> append(AppendRequest request) {
@@ -81,10 +83,13 @@ final class DataRpcs {
     private static Stream<Rpc> consumer() {
         return Stream.of(
                 Rpc.reading(
-                        ConsumerServiceGrpc.getFetchMethod(),
-                        "READ topic for each",
-                        request -> topics(
-                                READ, request.getPartitionsList().stream().map(each -> each.getTopic()))).withoutHttp().counting(QuotaKey.BYTES_READ_PER_SECOND),
+                                ConsumerServiceGrpc.getFetchMethod(),
+                                "READ topic for each",
+                                request -> topics(
+                                        READ,
+                                        request.getPartitionsList().stream().map(each -> each.getTopic())))
+                        .withoutHttp()
+                        .counting(QuotaKey.BYTES_READ_PER_SECOND),
                 Rpc.reading(
                         ConsumerServiceGrpc.getConsumeMethod(),
                         "READ topic for each; with a group, READ group; by pattern, READ every topic with its prefix",
@@ -203,19 +208,18 @@ final class DataRpcs {
     /// Groups take the id if there is one, whatever the name beside it says. An id that nobody knows is nothing that a
     /// right could be to.
     private static Stream<String> names(String topic, ByteString id, MetadataImage image) {
-        var byId = id.size() == TopicId.BYTES
-                ? image.topic(TopicId.fromBytes(id.toByteArray())).map(TopicImage::name)
-                : Optional.<String>empty();
+        var byId = Uuids.topicId(id).flatMap(image::topic).map(TopicImage::name);
         return Stream.concat(byId.stream(), Stream.of(topic).filter(name -> !name.isEmpty()));
     }
 
     private static Stream<Rpc> transactions() {
         return Stream.of(
                 Rpc.of(
-                        TransactionServiceGrpc.getWriteMethod(),
-                        Rpc.Kind.READING,
-                        "WRITE topic for each; with offsets, READ group and READ topic for each",
-                        DataRpcs::write).counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
+                                TransactionServiceGrpc.getWriteMethod(),
+                                Rpc.Kind.READING,
+                                "WRITE topic for each; with offsets, READ group and READ topic for each",
+                                DataRpcs::write)
+                        .counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
                 Rpc.reading(
                         TransactionServiceGrpc.getInitTransactionsMethod(),
                         OWN,

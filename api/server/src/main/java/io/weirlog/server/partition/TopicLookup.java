@@ -16,6 +16,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
@@ -167,7 +168,7 @@ public final class TopicLookup {
         if (topic.isEmpty()) {
             return new Found.Nothing(ServerProblems.unknownTopic(name));
         }
-        if (!topicId.isEmpty() && !topicId.equals(bytes(topic.get().id()))) {
+        if (!topicId.isEmpty() && !topicId.equals(Uuids.bytes(topic.get().id()))) {
             return new Found.Nothing(
                     ServerProblems.topicIdMismatch(name, topic.get().id()));
         }
@@ -247,9 +248,5 @@ public final class TopicLookup {
     public static String clientAddress(BrokerImage broker) {
         var endpoint = broker.endpoints().get(ListenerNames.CLIENT);
         return endpoint == null ? "" : endpoint.toString();
-    }
-
-    public static ByteString bytes(TopicId id) {
-        return ByteString.copyFrom(id.toBytes());
     }
 }

@@ -1,12 +1,12 @@
 package io.weirlog.server.peer;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.AwaitTopicRequest;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,8 +85,7 @@ public final class TopicOpenings {
                     .brokerService(address.get(), wait)
                     .awaitTopic(AwaitTopicRequest.newBuilder()
                             .setCaller(identity.callerTo(leader))
-                            .setTopicId(
-                                    UnsafeByteOperations.unsafeWrap(topic.id().toBytes()))
+                            .setTopicId(Uuids.bytes(topic.id()))
                             .setMetadataIndex(metadataIndex)
                             .setWaitMillisMax((int) wait.toMillis())
                             .build())

@@ -1,6 +1,5 @@
 package io.weirlog.server.replication;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -17,6 +16,7 @@ import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.link.ToLeader;
+import io.weirlog.server.Uuids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +25,6 @@ import java.util.Optional;
 final class FollowRequests {
     /// Acknowledgements in one message, so that no message grows with the number of partitions.
     private static final int TOGETHER_MAX = 10_000;
-
-    private static final int TOPIC_ID_BYTES = 16;
 
     private final Aliases aliases;
 
@@ -111,7 +109,7 @@ final class FollowRequests {
     private FollowOpen open(TopicPartition partition, FollowerMessage.Open open) {
         var encoded = FollowOpen.newBuilder()
                 .setAlias(aliases.draw(partition))
-                .setTopicId(ByteString.copyFrom(partition.topicId().toBytes()))
+                .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .setSession(open.session().value())
                 .setLeaderEpoch(open.leaderEpoch().value())
@@ -144,7 +142,7 @@ final class FollowRequests {
     }
 
     private ToLeader open(FollowOpen open) throws Malformed {
-        if (open.getTopicId().size() != TOPIC_ID_BYTES
+        if (open.getTopicId().size() != TopicId.BYTES
                 || open.getPartition() < 0
                 || open.getLeaderEpoch() < 0
                 || open.getBrokerEpoch() < 0

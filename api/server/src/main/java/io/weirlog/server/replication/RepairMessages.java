@@ -11,6 +11,7 @@ import io.weirlog.internal.v1.ReadForRepairResponse;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
+import io.weirlog.server.Uuids;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public final class RepairMessages {
 
     static LogRef log(TopicPartition id) {
         return LogRef.newBuilder()
-                .setTopicId(ByteString.copyFrom(id.topicId().toBytes()))
+                .setTopicId(Uuids.bytes(id.topicId()))
                 .setPartition(id.partition())
                 .build();
     }

@@ -20,6 +20,7 @@ import io.weirlog.internal.v1.SkipLostRequest;
 import io.weirlog.internal.v1.SkipLostResponse;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.RepairMessages;
@@ -33,7 +34,6 @@ import java.util.function.Function;
 /// `weirlog.internal.v1.BrokerService`: translates.
 public final class BrokerApi {
     private static final int WAIT_MILLIS_MAX = 30_000;
-    private static final int ID_BYTES = 16;
 
     private final NodeIdentity identity;
     private final MetadataFeed feed;
@@ -70,7 +70,7 @@ public final class BrokerApi {
 
     private AwaitTopicResponse awaitTopic(AwaitTopicRequest request) {
         identity.require(request.getCaller());
-        if (request.getTopicId().size() != ID_BYTES) {
+        if (request.getTopicId().size() != TopicId.BYTES) {
             throw ProblemException.invalid("a topic id has 16 bytes");
         }
         var wait = Duration.ofMillis(Math.clamp(request.getWaitMillisMax(), 0, WAIT_MILLIS_MAX));
@@ -95,8 +95,8 @@ public final class BrokerApi {
 
     private ScrubReplicasResponse scrubReplicas(ScrubReplicasRequest request) {
         identity.require(request.getCaller());
-        if (request.getScrubId().size() != ID_BYTES
-                || request.getTopicId().size() != ID_BYTES
+        if (request.getScrubId().size() != TopicId.BYTES
+                || request.getTopicId().size() != TopicId.BYTES
                 || request.getPartitionsList().stream().anyMatch(partition -> partition < 0)) {
             throw ProblemException.invalid("ids have 16 bytes, and partitions count from 0");
         }
@@ -135,10 +135,7 @@ public final class BrokerApi {
 
     /// Empty if it names none.
     static Optional<TopicPartition> partition(LogRef log) {
-        return log.getTopicId().size() == ID_BYTES && log.getPartition() >= 0
-                ? Optional.of(
-                        new TopicPartition(TopicId.fromBytes(log.getTopicId().toByteArray()), log.getPartition()))
-                : Optional.empty();
+        return Uuids.partition(log.getTopicId(), log.getPartition());
     }
 
     /// A topic that is gone again by then is as open as it will ever be.

@@ -1,6 +1,5 @@
 package io.weirlog.server.status;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ObserveBrokerRequest;
@@ -8,6 +7,7 @@ import io.weirlog.internal.v1.ObserveBrokerResponse;
 import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.ScrubReplicasRequest;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.v1.BrokerScrub;
@@ -67,8 +67,8 @@ public final class BrokerObservations {
                 () -> own.scrub(id, topic, replicas.getOrDefault(identity.nodeId(), List.of())),
                 (service, broker) -> service.scrubReplicas(ScrubReplicasRequest.newBuilder()
                                 .setCaller(identity.callerTo(broker))
-                                .setScrubId(ByteString.copyFrom(new TopicId(id).toBytes()))
-                                .setTopicId(ByteString.copyFrom(topic.toBytes()))
+                                .setScrubId(Uuids.bytes(id))
+                                .setTopicId(Uuids.bytes(topic))
                                 .addAllPartitions(replicas.getOrDefault(broker, List.of()))
                                 .build())
                         .getScrub());

@@ -1,6 +1,5 @@
 package io.weirlog.server.status;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
@@ -8,6 +7,7 @@ import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.LogOutline;
 import io.weirlog.internal.v1.LogRef;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
 import java.time.Duration;
@@ -82,7 +82,7 @@ public final class BrokerReports {
 
     private static LogRef ref(TopicPartition id) {
         return LogRef.newBuilder()
-                .setTopicId(UnsafeByteOperations.unsafeWrap(id.topicId().toBytes()))
+                .setTopicId(Uuids.bytes(id.topicId()))
                 .setPartition(id.partition())
                 .build();
     }

@@ -1,6 +1,5 @@
 package io.weirlog.server.status;
 
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.util.Timestamps;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
@@ -8,6 +7,7 @@ import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.TopicObservation;
 import io.weirlog.log.ScrubFinding;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.metrics.TopicRates;
 import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.request.ConnectedClients;
@@ -112,7 +112,7 @@ public final class LocalObservations {
     private void topics(ObserveBrokerResponse.Builder response) {
         var topics = new HashMap<TopicId, TopicObservation.Builder>();
         Function<TopicId, TopicObservation.Builder> created =
-                id -> TopicObservation.newBuilder().setTopicId(UnsafeByteOperations.unsafeWrap(id.toBytes()));
+                id -> TopicObservation.newBuilder().setTopicId(Uuids.bytes(id));
         partitions.ledBytes().forEach((id, bytes) -> {
             if (bytes > 0) {
                 topics.computeIfAbsent(id, created).setSizeBytes(bytes);

@@ -1,5 +1,6 @@
 package io.weirlog.server.transaction;
 
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
@@ -26,13 +27,11 @@ public final class LocalMarkers {
     /// What became of each, in their order, after this time at the latest.
     public CompletableFuture<List<MarkerAppendResult>> write(List<PartitionMarker> markers, long waitMillisMax) {
         var deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillisMax);
-        var outcomes = markers.stream()
+        return Futures.all(markers.stream()
                 .map(one -> log.appendMarker(one.partition(), one.marker(), one.epochRises(), deadlineNanos)
                         .exceptionally(failure -> new MarkerAppendResult.Failed(String.valueOf(failure.getMessage())))
                         .completeOnTimeout(new MarkerAppendResult.Unknown(), waitMillisMax, TimeUnit.MILLISECONDS))
-                .toList();
-        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList());
+                .toList());
     }
 
     /// Whether the partition needs the marker no more.

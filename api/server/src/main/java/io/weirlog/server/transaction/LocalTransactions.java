@@ -1,5 +1,6 @@
 package io.weirlog.server.transaction;
 
+import io.weirlog.common.Futures;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.server.coordinator.Answer;
@@ -39,10 +40,8 @@ public final class LocalTransactions {
 
     /// A page of the ids of each partition that this broker coordinates.
     public CompletableFuture<List<Answer<TransactionReply>>> list(TransactionRequest.ListIds page) {
-        var asked = coordinators.partitions().stream()
+        return Futures.all(coordinators.partitions().stream()
                 .map(partition -> coordinators.ask(partition, page))
-                .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> asked.stream().map(CompletableFuture::join).toList());
+                .toList());
     }
 }

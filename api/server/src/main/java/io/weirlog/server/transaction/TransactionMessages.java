@@ -1,6 +1,5 @@
 package io.weirlog.server.transaction;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.Producer;
 import io.weirlog.coordinator.transaction.WrittenRecords;
@@ -37,7 +36,7 @@ public final class TransactionMessages {
 
     public static TransactionPartition partition(TopicPartition partition) {
         return TransactionPartition.newBuilder()
-                .setTopicId(ByteString.copyFrom(partition.topicId().toBytes()))
+                .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .build();
     }

@@ -220,7 +220,7 @@ final class TransactionRecordCodec {
         for (var partition : partitions) {
             topics.computeIfAbsent(
                             partition.topicId(),
-                            id -> TransactionTopicRecord.newBuilder().setTopicId(ByteString.copyFrom(id.toBytes())))
+                            id -> TransactionTopicRecord.newBuilder().setTopicId(Uuids.bytes(id)))
                     .addPartitions(partition.partition());
         }
         return topics.values().stream()
@@ -251,8 +251,7 @@ final class TransactionRecordCodec {
                 .setUser(write.user());
         write.records()
                 .forEach(part -> record.addRecords(WrittenRecordsRecord.newBuilder()
-                        .setTopicId(
-                                ByteString.copyFrom(part.partition().topicId().toBytes()))
+                        .setTopicId(Uuids.bytes(part.partition().topicId()))
                         .setPartition(part.partition().partition())
                         .setBaseOffset(part.baseOffset())
                         .setRecordCount(part.records())

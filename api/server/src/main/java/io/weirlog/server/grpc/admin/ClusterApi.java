@@ -17,6 +17,7 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.Snapshot;
@@ -277,7 +278,7 @@ public final class ClusterApi {
     }
 
     private TopicLeaders leaders(TopicImage topic) {
-        var leaders = TopicLeaders.newBuilder().setTopic(topic.name()).setTopicId(TopicLookup.bytes(topic.id()));
+        var leaders = TopicLeaders.newBuilder().setTopic(topic.name()).setTopicId(Uuids.bytes(topic.id()));
         for (var partition : topic.partitions()) {
             var entry = PartitionLeader.newBuilder().setPartition(partition.partition());
             topics.leader(partition).ifPresent(entry::setLeader);

@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.admin;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicaManager;
@@ -90,9 +91,7 @@ public final class DeleteRecordsCalls {
     }
 
     private CompletableFuture<List<DeletedRecords>> delete(List<DeleteRecordsPartition> wanted) {
-        var deletions = wanted.stream().map(this::delete).toList();
-        return CompletableFuture.allOf(deletions.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> deletions.stream().map(CompletableFuture::join).toList());
+        return Futures.all(wanted.stream().map(this::delete).toList());
     }
 
     private final class Asked implements LeaderQuery.Asked<DeleteRecordsPartition, DeletedRecords> {

@@ -1,12 +1,12 @@
 package io.weirlog.server.grpc.admin;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -79,12 +79,10 @@ final class MetadataRequests {
 
     /// Returns the request's own id, or a new one if it has none.
     static RequestId id(ByteString bytes) {
-        if (!bytes.isEmpty() && bytes.size() != TopicId.BYTES) {
-            throw ProblemException.invalid("`request_id` must have 16 bytes");
-        }
         return new RequestId(
                 bytes.isEmpty()
                         ? UUID.randomUUID()
-                        : TopicId.fromBytes(bytes.toByteArray()).value());
+                        : Uuids.uuid(bytes)
+                                .orElseThrow(() -> ProblemException.invalid("`request_id` must have 16 bytes")));
     }
 }

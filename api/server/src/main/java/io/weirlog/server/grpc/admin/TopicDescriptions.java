@@ -6,6 +6,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.ConfigEntry;
 import io.weirlog.v1.Partition;
@@ -31,7 +32,7 @@ final class TopicDescriptions {
     Topic describe(TopicImage topic, int skip, int max) {
         var description = Topic.newBuilder()
                 .setName(topic.name())
-                .setTopicId(TopicLookup.bytes(topic.id()))
+                .setTopicId(Uuids.bytes(topic.id()))
                 .setPartitionCount(topic.partitions().size());
         topic.partitions().stream()
                 .skip(skip)
@@ -71,7 +72,7 @@ final class TopicDescriptions {
     static TopicSummary summarize(TopicImage topic) {
         return TopicSummary.newBuilder()
                 .setName(topic.name())
-                .setTopicId(TopicLookup.bytes(topic.id()))
+                .setTopicId(Uuids.bytes(topic.id()))
                 .setPartitions(topic.partitions().size())
                 .setReplicationFactor(topic.partitions().get(0).replicas().size())
                 .build();

@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 final class TopicMeasures {
     private static final int PAGE_SIZE_DEFAULT = 100;
     private static final int PAGE_SIZE_MAX = 1_000;
-    private static final int ID_BYTES = 16;
 
     private static final Comparator<TopicMeasure> BY_NAME = Comparator.comparing(TopicMeasure::getTopic);
 
@@ -111,7 +110,7 @@ final class TopicMeasures {
         var sums = new HashMap<TopicId, TopicObservation>();
         answers.given().values().stream()
                 .flatMap(answer -> answer.getTopicsList().stream())
-                .filter(topic -> topic.getTopicId().size() == ID_BYTES)
+                .filter(topic -> topic.getTopicId().size() == TopicId.BYTES)
                 .forEach(topic ->
                         sums.merge(TopicId.fromBytes(topic.getTopicId().toByteArray()), topic, TopicMeasures::sum));
         return sums;

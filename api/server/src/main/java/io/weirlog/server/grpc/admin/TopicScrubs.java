@@ -5,6 +5,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.status.BrokerObservations;
@@ -70,7 +71,7 @@ final class TopicScrubs {
 
     private static ScrubTopicResponse answer(UUID id, Set<BrokerId> asked, Map<BrokerId, BrokerScrub> given) {
         var answer = ScrubTopicResponse.newBuilder()
-                .setRequestId(TopicLookup.bytes(new TopicId(id)))
+                .setRequestId(Uuids.bytes(new TopicId(id)))
                 .setDone(given.values().stream().allMatch(scrub -> scrub.getReplicasLeft() == 0));
         given.forEach((broker, scrub) -> answer.addBrokers(scrub.toBuilder().setBrokerId(broker.value())));
         asked.stream()

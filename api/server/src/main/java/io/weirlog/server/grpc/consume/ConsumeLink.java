@@ -5,8 +5,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.AbortedBatches;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.v1.Assign;
@@ -156,7 +156,7 @@ final class ConsumeLink {
         var cursor = reading.cursor;
         var partition = ExplicitPartition.newBuilder()
                 .setTopic(cursor.topic)
-                .setTopicId(TopicLookup.bytes(cursor.id.topicId()))
+                .setTopicId(Uuids.bytes(cursor.id.topicId()))
                 .setPartition(cursor.id.partition())
                 .setStart(StartPosition.newBuilder().setOffset(cursor.position));
         cursor.lastEpoch.ifPresent(partition::setLastLeaderEpoch);

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.consume;
 
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.grpc.RecordCodec;
@@ -54,8 +55,7 @@ public final class FetchReader {
             bytesLeft -= entry.isDone() ? entry.join().sizeBytes() : 0;
             entries.add(entry);
         }
-        return CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> entries.stream().map(CompletableFuture::join).toList());
+        return Futures.all(entries);
     }
 
     private CompletableFuture<FetchedEntry> read(FetchPartition wanted, long bytesLeft) {

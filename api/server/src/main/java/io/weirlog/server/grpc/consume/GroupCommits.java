@@ -3,8 +3,8 @@ package io.weirlog.server.grpc.consume;
 import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.group.GroupPort;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -112,7 +112,7 @@ final class GroupCommits {
 
     private static OffsetCommit offset(TopicPartition partition, CommitPosition position) {
         var offset = OffsetCommit.newBuilder()
-                .setTopicId(TopicLookup.bytes(partition.topicId()))
+                .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .setNextOffset(position.getNextOffset())
                 .setNote(position.getNote());

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.TopicLookup;
@@ -55,9 +56,7 @@ final class OffsetLookups {
     }
 
     private CompletableFuture<List<ListedOffset>> here(List<ListOffsetsPartition> queries, IsolationLevel isolation) {
-        var listed = queries.stream().map(query -> here(query, isolation)).toList();
-        return CompletableFuture.allOf(listed.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> listed.stream().map(CompletableFuture::join).toList());
+        return Futures.all(queries.stream().map(query -> here(query, isolation)).toList());
     }
 
     private CompletableFuture<ListedOffset> here(ListOffsetsPartition query, IsolationLevel isolation) {

@@ -2,8 +2,8 @@ package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.group.GroupPort;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.CommittedOffset;
@@ -105,7 +105,7 @@ final class PendingAssignments {
         for (var partition : new TreeSet<>(partitions)) {
             topics.computeIfAbsent(
                             partition.topicId(),
-                            id -> TopicPartitions.newBuilder().setTopicId(TopicLookup.bytes(id)))
+                            id -> TopicPartitions.newBuilder().setTopicId(Uuids.bytes(id)))
                     .addPartitions(partition.partition());
         }
         return topics.values().stream().map(TopicPartitions.Builder::build).toList();
@@ -139,7 +139,7 @@ final class PendingAssignments {
                 .setMemberId(member.id())
                 .setMemberEpoch(member.epoch());
         starts.forEach(one -> request.addOffsets(OffsetCommit.newBuilder()
-                .setTopicId(TopicLookup.bytes(one.partition().topicId()))
+                .setTopicId(Uuids.bytes(one.partition().topicId()))
                 .setPartition(one.partition().partition())
                 .setNextOffset(one.toCommit().orElseThrow())));
         var _ = port.commit(request.build(), callMillisMax)

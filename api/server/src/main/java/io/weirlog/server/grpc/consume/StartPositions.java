@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.consume;
 
+import io.weirlog.common.Futures;
 import io.weirlog.common.Offset;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.ListOffsetsPartition;
@@ -25,11 +26,9 @@ final class StartPositions {
     /// @param mayAsk whether other brokers may be asked
     CompletableFuture<List<Position>> find(List<Subscriptions.Beginning> beginnings, boolean mayAsk) {
         var here = beginnings.stream().map(each -> here(each, mayAsk)).toList();
-        return CompletableFuture.allOf(here.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(_ -> {
-                    var found = here.stream().map(CompletableFuture::join).toList();
-                    return mayAsk ? elsewhere(beginnings, found) : CompletableFuture.completedFuture(found);
-                });
+        return Futures.all(here).thenCompose(found -> {
+            return mayAsk ? elsewhere(beginnings, found) : CompletableFuture.completedFuture(found);
+        });
     }
 
     private CompletableFuture<Position> here(Subscriptions.Beginning beginning, boolean mayAsk) {

@@ -5,6 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.server.partition.PreferredReplicas;
@@ -29,7 +30,6 @@ import java.util.stream.IntStream;
 final class Subscriptions {
     static final int DEFAULT_BATCH_BYTES = 1 << 20;
     private static final int PARTITIONS_MAX = 10_000;
-    private static final int TOPIC_ID_BYTES = 16;
 
     private final TopicLookup topics;
     private final ReplicaManager partitions;
@@ -91,7 +91,7 @@ final class Subscriptions {
             switch (topics.find(each.getTopic(), each.getTopicId(), number)) {
                 case TopicLookup.Found.Nothing(var problem) -> {
                     if (!Routes.goesElsewhere(problem)
-                            || each.getTopicId().size() != TOPIC_ID_BYTES
+                            || each.getTopicId().size() != TopicId.BYTES
                             || number.isEmpty()) {
                         return new Resolved.Refused(problem);
                     }
@@ -172,7 +172,7 @@ final class Subscriptions {
         var entry = AssignedPartition.newBuilder()
                 .setAssignment(cursor.assignment)
                 .setTopic(cursor.topic)
-                .setTopicId(TopicLookup.bytes(cursor.id.topicId()))
+                .setTopicId(Uuids.bytes(cursor.id.topicId()))
                 .setPartition(cursor.id.partition())
                 .setStartOffset(cursor.position);
         topics.leader(cursor.id).ifPresent(entry::setLeader);

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.coordinator;
 
 import io.grpc.MethodDescriptor;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.ServerProblems;
@@ -157,11 +158,7 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
     }
 
     private CompletableFuture<Page<T>> merged(M request, List<CompletableFuture<Page<T>>> parts) {
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> merge(
-                        query(request),
-                        subject.id(),
-                        parts.stream().map(CompletableFuture::join).toList()));
+        return Futures.all(parts).thenApply(done -> merge(query(request), subject.id(), done));
     }
 
     /// Nothing is known beyond the token of a part that ends early, so the page ends there too. It may then be

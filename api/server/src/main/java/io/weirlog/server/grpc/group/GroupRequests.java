@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.AssignorKind;
 import io.weirlog.coordinator.group.GroupConfig;
@@ -34,7 +35,6 @@ import java.util.OptionalInt;
 
 /// What messages ask of a group's machine. It judges what they say; here only what cannot even be said is refused.
 public final class GroupRequests {
-    private static final int REQUEST_ID_BYTES = 16;
 
     private GroupRequests() {}
 
@@ -105,7 +105,7 @@ public final class GroupRequests {
     }
 
     private static Optional<Read<GroupRequest>> wrongRequestId(ByteString bytes) {
-        return bytes.isEmpty() || bytes.size() == REQUEST_ID_BYTES
+        return bytes.isEmpty() || bytes.size() == TopicId.BYTES
                 ? Optional.empty()
                 : Optional.of(wrong("`request_id` must have 16 bytes"));
     }
@@ -213,5 +213,4 @@ public final class GroupRequests {
     private static int intMillis(Duration duration) {
         return Math.clamp(ProtoTimes.millis(duration), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
-
 }

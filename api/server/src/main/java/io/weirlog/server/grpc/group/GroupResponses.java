@@ -11,9 +11,9 @@ import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.group.GroupProblems;
 import io.weirlog.server.grpc.RecordCodec;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.Assignor;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -131,7 +131,7 @@ final class GroupResponses {
         }
         var message = CommittedOffset.newBuilder()
                 .setTopic(GroupTopics.name(partition.topicId(), image))
-                .setTopicId(TopicLookup.bytes(partition.topicId()))
+                .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .setNote(offset.note())
                 .setCommitTime(RecordCodec.timestamp(offset.commitMillis()));
@@ -197,7 +197,7 @@ final class GroupResponses {
         for (var partition : partitions) {
             var offset = GroupOffset.newBuilder()
                     .setTopic(GroupTopics.name(partition.topicId(), image))
-                    .setTopicId(TopicLookup.bytes(partition.topicId()))
+                    .setTopicId(Uuids.bytes(partition.topicId()))
                     .setPartition(partition.partition())
                     .setMemberId(owners.getOrDefault(partition, ""));
             Optional.ofNullable(group.offsets().get(partition))
@@ -249,5 +249,4 @@ final class GroupResponses {
                 .setSilentFor(ProtoTimes.duration(member.silentMillis()))
                 .build();
     }
-
 }

@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.Uuids;
 import io.weirlog.v1.TopicPartitions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,10 +35,7 @@ public final class GroupTopics {
 
     /// The id given, or that of the topic of this name; empty if there is none.
     static Optional<TopicId> id(String topic, ByteString topicId, MetadataImage image) {
-        if (topicId.size() == TopicId.BYTES) {
-            return Optional.of(TopicId.fromBytes(topicId.toByteArray()));
-        }
-        return image.topic(topic).map(found -> found.id());
+        return Uuids.topicId(topicId).or(() -> image.topic(topic).map(TopicImage::id));
     }
 
     /// The partition that a message names. Where there is none, one of a topic that does not exist: another one for
@@ -66,7 +64,7 @@ public final class GroupTopics {
                             partition.topicId(),
                             id -> TopicPartitions.newBuilder()
                                     .setTopic(name(id, image))
-                                    .setTopicId(TopicLookup.bytes(id)))
+                                    .setTopicId(Uuids.bytes(id)))
                     .addPartitions(partition.partition());
         }
         var all = new ArrayList<TopicPartitions>(topics.size());

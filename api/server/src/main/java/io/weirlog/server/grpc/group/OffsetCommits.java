@@ -4,7 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -157,7 +157,7 @@ final class OffsetCommits {
     private static ListOffsetsPartition query(Suspect suspect) {
         return ListOffsetsPartition.newBuilder()
                 .setTopic(suspect.place.topic())
-                .setTopicId(TopicLookup.bytes(suspect.place.id().topicId()))
+                .setTopicId(Uuids.bytes(suspect.place.id().topicId()))
                 .setPartition(suspect.place.id().partition())
                 .setPosition(LATEST)
                 .build();

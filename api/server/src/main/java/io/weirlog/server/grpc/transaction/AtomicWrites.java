@@ -155,7 +155,7 @@ public final class AtomicWrites {
                                 .topic(id.topicId())
                                 .map(topic -> topic.name())
                                 .orElse(""))
-                        .setTopicId(TopicLookup.bytes(id.topicId()))
+                        .setTopicId(Uuids.bytes(id.topicId()))
                         .setPartition(id.partition())
                         .setBaseOffset(records.baseOffset())
                         .setRecordCount(records.records())
@@ -217,7 +217,7 @@ public final class AtomicWrites {
             var millis = millisLeft();
             var request = AppendRequest.newBuilder()
                     .setTopic(part.topic())
-                    .setTopicId(TopicLookup.bytes(part.id().topicId()))
+                    .setTopicId(Uuids.bytes(part.id().topicId()))
                     .setPartition(part.id().partition())
                     .setAcks(Acks.ACKS_ALL)
                     .setTimeout(ProtoTimes.duration(millis))

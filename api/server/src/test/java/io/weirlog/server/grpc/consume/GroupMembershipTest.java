@@ -13,9 +13,9 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.group.GroupProblems;
 import io.weirlog.server.grpc.group.GroupPort;
-import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -371,7 +371,7 @@ class GroupMembershipTest {
         assertEquals(
                 List.of(6L),
                 offsets.stream().map(offset -> offset.getNextOffset()).toList());
-        assertEquals(TopicLookup.bytes(TOPIC), offsets.getFirst().getTopicId());
+        assertEquals(Uuids.bytes(TOPIC), offsets.getFirst().getTopicId());
         coordinator.acceptCommit();
         var committed = reader.lastCommitted();
         assertEquals(3, committed.getCommitId());
