@@ -4,6 +4,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.partition.DelayedFetch;
 import io.weirlog.server.partition.IsolationLevel;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -14,7 +15,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 /// @param slice to be closed if the answer is not sent; empty if the answer has a copy
 /// @param more where there will be more to read; empty if the client has to be answered at once: it has to know of
 ///     something, or there is more already
-record FetchedPartition(PartitionData answer, Optional<LogSlice> slice, Optional<More> more) implements AutoCloseable {
+record FetchedPartition(PartitionData answer, Optional<LogSlice> slice, Optional<More> more)
+        implements DelayedFetch.Result {
     /// Once there is something to read beyond `end`.
     record More(TopicPartition id, Offset end, IsolationLevel isolation) {
         ReplicaManager.Watch watch(ReplicaManager partitions, Runnable wake) {

@@ -149,7 +149,7 @@ public final class ConsumerApi implements AutoCloseable {
         if (elsewhere.isPresent() && anyLedElsewhere(request)) {
             elsewhere.get().run();
         } else {
-            new FetchCall(partitions, fetchReader, task, elsewhere).begin(timers);
+            new FetchCall(partitions, fetchReader, task, elsewhere, timers).begin();
         }
     }
 

@@ -1,116 +1,76 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.server.relay.Routes;
-import io.weirlog.v1.FetchResponse;
-import io.weirlog.wire.Framed;
-import java.util.ArrayList;
+import io.weirlog.server.partition.DelayedFetch;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/// One Fetch: reads all its partitions at once, and where that is less than the reader wants, waits for more and
-/// reads again. Everything happens on one sequential executor.
-final class FetchCall {
+/// One gRPC Fetch from this broker's own partitions. Everything happens on the task's sequential executor.
+final class FetchCall extends DelayedFetch<FetchedEntry> {
     private final ReplicaManager partitions;
     private final FetchReader reader;
     private final FetchTask task;
     private final Optional<Runnable> elsewhere;
-    private final List<ReplicaManager.Watch> watches = new ArrayList<>();
-    private @Nullable ScheduledFuture<?> timer;
-    private boolean answered;
-    private boolean timedOut;
 
-    /// @param elsewhere takes the call over if the partitions turn out to be led by others; empty: it is answered
-    ///     so
-    FetchCall(ReplicaManager partitions, FetchReader reader, FetchTask task, Optional<Runnable> elsewhere) {
+    /// @param elsewhere takes the call over if other brokers turn out to lead the partitions; empty: the client is told
+    FetchCall(
+            ReplicaManager partitions,
+            FetchReader reader,
+            FetchTask task,
+            Optional<Runnable> elsewhere,
+            ScheduledExecutorService timers) {
+        super(timers, task::execute, task.waitMillisMax());
         this.partitions = partitions;
         this.reader = reader;
         this.task = task;
         this.elsewhere = elsewhere;
     }
 
-    void begin(ScheduledExecutorService timers) {
-        var waitMillisMax = task.waitMillisMax();
-        task.onCancel(this::finish);
-        if (task.request().getMinBytes() > 0 && waitMillisMax > 0) {
-            timer = timers.schedule(() -> task.execute(this::hurry), waitMillisMax, TimeUnit.MILLISECONDS);
-            task.onDrain(this::hurry);
-        } else {
-            timedOut = true;
+    void begin() {
+        task.onCancel(this::end);
+        if (task.waitMillisMax() > 0) {
+            task.onDrain(this::expire);
         }
         task.execute(this::attempt);
     }
 
-    /// Answers with what there is.
-    private void hurry() {
-        timedOut = true;
-        attempt();
+    @Override
+    protected CompletableFuture<List<FetchedEntry>> read() {
+        return reader.read(task.request().getPartitionsList(), task.bytesMax());
     }
 
-    private void attempt() {
-        if (answered) {
-            return;
-        }
-        closeWatches();
-        var reading = reader.read(task.request().getPartitionsList(), task.bytesMax());
-        if (reading.isDone()) {
-            judge(reading.join());
-        } else {
-            var _ = reading.thenAccept(entries -> task.execute(() -> judge(entries)));
-        }
+    @Override
+    protected boolean isEnough(List<FetchedEntry> entries) {
+        return entries.stream().mapToLong(FetchedEntry::sizeBytes).sum() >= task.bytesWanted()
+                || entries.stream().anyMatch(entry -> entry.partition().hasProblem())
+                || reader.mustGoOn(entries);
     }
 
-    private void judge(List<FetchedEntry> entries) {
-        if (answered) {
+    @Override
+    protected ReplicaManager.Watch watch(FetchedEntry entry, Runnable wake) {
+        return reader.watch(partitions, entry, wake);
+    }
+
+    @Override
+    protected Executor reader(List<FetchedEntry> entries) {
+        return task::execute;
+    }
+
+    @Override
+    protected void answer(List<FetchedEntry> entries) {
+        if (elsewhere.isPresent() && entries.stream().anyMatch(FetchedEntry::goesElsewhere)) {
             entries.forEach(FetchedEntry::close);
-            return;
-        }
-        var bytes = entries.stream().mapToLong(FetchedEntry::sizeBytes).sum();
-        var problem = entries.stream().anyMatch(entry -> entry.partition().hasProblem());
-        if (problem && elsewhere.isPresent() && entries.stream().anyMatch(FetchCall::goesElsewhere)) {
-            entries.forEach(FetchedEntry::close);
-            finish();
             elsewhere.get().run();
-        } else if (timedOut || problem || bytes >= task.bytesWanted() || reader.mustGoOn(entries)) {
-            answer(FetchedEntry.response(entries));
         } else {
-            entries.forEach(FetchedEntry::close);
-            watch(entries);
+            task.answer(FetchedEntry.response(entries));
         }
     }
 
-    private static boolean goesElsewhere(FetchedEntry entry) {
-        return entry.partition().hasProblem()
-                && Routes.goesElsewhere(entry.partition().getProblem());
-    }
-
-    private void watch(List<FetchedEntry> entries) {
-        entries.forEach(entry -> watches.add(reader.watch(partitions, entry, this::wake)));
-    }
-
-    private void wake() {
-        task.execute(this::attempt);
-    }
-
-    private void answer(Framed<FetchResponse> framed) {
-        finish();
-        task.answer(framed);
-    }
-
-    private void finish() {
-        answered = true;
-        closeWatches();
-        if (timer != null) {
-            timer.cancel(false);
-        }
-    }
-
-    private void closeWatches() {
-        watches.forEach(ReplicaManager.Watch::close);
-        watches.clear();
+    @Override
+    protected void fail(Throwable failure) {
+        task.fail(failure);
     }
 }

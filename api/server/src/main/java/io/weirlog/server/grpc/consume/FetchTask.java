@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.consume;
 
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.v1.FetchRequest;
@@ -37,10 +38,14 @@ record FetchTask(
             try {
                 part.run();
             } catch (RuntimeException | OutOfMemoryError e) {
-                LOG.error("a fetch failed", e);
-                response.onError(Problems.toStatus(ServerProblems.internal("the fetch failed: see the broker's log")));
+                fail(e);
             }
         });
+    }
+
+    void fail(Throwable failure) {
+        LOG.error("a fetch failed", failure);
+        response.onError(Problems.toStatus(ServerProblems.internal("the fetch failed: see the broker's log")));
     }
 
     /// Once the call is over, however it ends.
@@ -87,9 +92,7 @@ record FetchTask(
 
     /// How long to wait for the bytes wanted.
     long waitMillisMax() {
-        return Math.min(
-                60_000,
-                request.getMaxWait().getSeconds() * 1000 + request.getMaxWait().getNanos() / 1_000_000);
+        return request.getMinBytes() > 0 ? Math.min(60_000, ProtoTimes.millis(request.getMaxWait())) : 0;
     }
 
     /// What is wrong with a request as a whole, in words; empty if nothing is.

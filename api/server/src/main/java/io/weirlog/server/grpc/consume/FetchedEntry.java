@@ -1,6 +1,8 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.Offset;
+import io.weirlog.server.partition.DelayedFetch;
+import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.FetchResponse;
 import io.weirlog.v1.FetchedPartition;
 import io.weirlog.wire.Framed;
@@ -13,7 +15,7 @@ import java.util.List;
 /// @param batches the encoded form's bytes, if that is the form; owned by the entry
 /// @param readTo of this broker's own replica: there is more once the watermark, or the last stable offset, has passed
 ///     this
-public record FetchedEntry(FetchedPartition partition, Payload batches, Offset readTo) implements AutoCloseable {
+public record FetchedEntry(FetchedPartition partition, Payload batches, Offset readTo) implements DelayedFetch.Result {
     FetchedEntry(FetchedPartition partition, Payload batches) {
         this(partition, batches, new Offset(partition.getHighWatermark()));
     }
@@ -21,6 +23,10 @@ public record FetchedEntry(FetchedPartition partition, Payload batches, Offset r
     long sizeBytes() {
         long records = partition.hasRecords() ? partition.getRecords().getSerializedSize() : 0;
         return records + batches.length();
+    }
+
+    boolean goesElsewhere() {
+        return partition.hasProblem() && Routes.goesElsewhere(partition.getProblem());
     }
 
     static Framed<FetchResponse> response(List<FetchedEntry> entries) {

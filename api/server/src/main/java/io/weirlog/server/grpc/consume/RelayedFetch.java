@@ -84,7 +84,7 @@ final class RelayedFetch {
         this.relay = relay;
         this.methods = methods;
         var now = System.nanoTime();
-        var waitMillis = task.request().getMinBytes() > 0 ? task.waitMillisMax() : 0;
+        var waitMillis = task.waitMillisMax();
         this.deadlineNanos = now + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         this.leaderDeadlineNanos = now + TimeUnit.MILLISECONDS.toNanos(Math.max(waitMillis, LEADER_MILLIS_MIN));
     }
@@ -289,8 +289,7 @@ final class RelayedFetch {
     private boolean noteElsewhere(List<FetchedEntry> entries) {
         var any = false;
         for (int i = 0; i < entries.size(); i++) {
-            var found = entries.get(i).partition();
-            if (found.hasProblem() && Routes.goesElsewhere(found.getProblem())) {
+            if (entries.get(i).goesElsewhere()) {
                 notHere.add(i);
                 any = true;
             }
