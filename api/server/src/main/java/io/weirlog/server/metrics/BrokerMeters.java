@@ -1,76 +1,66 @@
 package io.weirlog.server.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.log.CleanerStats;
-import io.weirlog.replication.RecoveryState;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.scrub.ScrubStats;
+import io.weirlog.server.MeterSet;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /// How a broker's own partitions are doing: their disks, their recovery, their compaction.
 public final class BrokerMeters implements AutoCloseable {
-    private final MeterRegistry registry;
+    private final MeterSet meters;
     private final ReplicaManager partitions;
-    private final List<Meter> meters = new ArrayList<>();
 
     public BrokerMeters(MeterRegistry registry, ReplicaManager partitions) {
-        this.registry = registry;
+        this.meters = new MeterSet(registry);
         this.partitions = partitions;
         partitions.dataDirectories().keySet().forEach(this::directory);
         gauge("weirlog.partitions", "Partitions that the broker holds", ReplicaManager::size);
-        gauge("weirlog.partitions.leading", "Partitions that the broker leads", held -> count(held, View.LEADING));
-        gauge("weirlog.partitions.failed", "Partitions out of service here", held -> count(held, View.FAILED));
+        gauge(
+                "weirlog.partitions.leading",
+                "Partitions that the broker leads",
+                held -> count(held, PartitionView.Leading.class));
+        gauge(
+                "weirlog.partitions.failed",
+                "Partitions out of service here",
+                held -> count(held, PartitionView.Failed.class));
         recovery();
         cleaner();
     }
 
-    private enum View {
-        LEADING,
-        FAILED,
-        OTHER
-    }
-
-    private static long count(ReplicaManager held, View wanted) {
-        return held.views().stream().filter(view -> of(view) == wanted).count();
-    }
-
-    private static View of(PartitionView view) {
-        return switch (view) {
-            case PartitionView.Leading _ -> View.LEADING;
-            case PartitionView.Failed _ -> View.FAILED;
-            case PartitionView.Opening _, PartitionView.Following _, PartitionView.Closed _ -> View.OTHER;
-        };
+    private static long count(ReplicaManager held, Class<? extends PartitionView> wanted) {
+        return held.views().stream().filter(wanted::isInstance).count();
     }
 
     private void directory(Path folder) {
-        meters.add(Gauge.builder("weirlog.data.directory.offline", partitions, held -> {
-                    var problem = held.dataDirectories().getOrDefault(folder, Optional.empty());
+        meters.gauge(
+                "weirlog.data.directory.offline",
+                "1 if the data directory has failed and its partitions are out of service",
+                () -> {
+                    var problem = partitions.dataDirectories().getOrDefault(folder, Optional.empty());
                     return problem.isPresent() ? 1 : 0;
-                })
-                .description("1 if the data directory has failed and its partitions are out of service")
-                .tag("directory", folder.toString())
-                .register(registry));
+                },
+                "directory",
+                folder.toString());
         disk(
                 "usable",
                 "What the data directory's file system has left for the node",
                 folder,
                 FileStore::getUsableSpace);
-        meters.add(Gauge.builder("weirlog.data.directory.stray.bytes", partitions, held -> held.strayBytes(folder))
-                .description("The size of the partition directories that were put aside as *.stray")
-                .tag("directory", folder.toString())
-                .register(registry));
+        meters.gauge(
+                "weirlog.data.directory.stray.bytes",
+                "The size of the partition directories that were put aside as *.stray",
+                () -> partitions.strayBytes(folder),
+                "directory",
+                folder.toString());
         disk("total", "How large the data directory's file system is", folder, FileStore::getTotalSpace);
         scrubber(folder);
     }
@@ -80,24 +70,23 @@ public final class BrokerMeters implements AutoCloseable {
         scrubbed("damaged.segments", "Segments in which it found damaged batches", folder, ScrubStats::damagedSegments);
         scrubbed("damaged.indexes", "Segments in which it found a damaged index", folder, ScrubStats::damagedIndexes);
         if (partitions.scrubber().isRecurring()) {
-            meters.add(Gauge.builder(
-                            "weirlog.scrub.age.seconds",
-                            partitions,
-                            held -> held.scrubber().stats(folder).ageMillis() / 1e3)
-                    .description("The time since the scrubber last read the whole data directory")
-                    .tag("directory", folder.toString())
-                    .register(registry));
+            meters.gauge(
+                    "weirlog.scrub.age.seconds",
+                    "The time since the scrubber last read the whole data directory",
+                    () -> partitions.scrubber().stats(folder).ageMillis() / 1e3,
+                    "directory",
+                    folder.toString());
         }
     }
 
     private void scrubbed(String name, String description, Path folder, ToLongFunction<ScrubStats> value) {
-        meters.add(FunctionCounter.builder(
-                        "weirlog.scrub." + name,
-                        partitions,
-                        held -> value.applyAsLong(held.scrubber().stats(folder)))
-                .description(description)
-                .tag("directory", folder.toString())
-                .register(registry));
+        meters.counter(
+                "weirlog.scrub." + name,
+                description,
+                partitions,
+                held -> value.applyAsLong(held.scrubber().stats(folder)),
+                "directory",
+                folder.toString());
     }
 
     @FunctionalInterface
@@ -106,10 +95,12 @@ public final class BrokerMeters implements AutoCloseable {
     }
 
     private void disk(String name, String description, Path folder, Space space) {
-        meters.add(Gauge.builder("weirlog.data.directory." + name + ".bytes", folder, path -> bytes(path, space))
-                .description(description)
-                .tag("directory", folder.toString())
-                .register(registry));
+        meters.gauge(
+                "weirlog.data.directory." + name + ".bytes",
+                description,
+                () -> bytes(folder, space),
+                "directory",
+                folder.toString());
     }
 
     /// Of a failed disk there is nothing to tell; that it has failed is told by another meter.
@@ -133,11 +124,7 @@ public final class BrokerMeters implements AutoCloseable {
         counter(
                 "weirlog.recovery.bytes",
                 "Bytes of the logs that were opened since the start",
-                held -> bytes(held.recovery()));
-    }
-
-    private static double bytes(RecoveryState recovery) {
-        return recovery.recoveredBytes();
+                held -> held.recovery().recoveredBytes());
     }
 
     private void cleaner() {
@@ -170,18 +157,15 @@ public final class BrokerMeters implements AutoCloseable {
     }
 
     private void counter(String name, String description, ToDoubleFunction<ReplicaManager> value) {
-        meters.add(FunctionCounter.builder(name, partitions, value)
-                .description(description)
-                .register(registry));
+        meters.counter(name, description, partitions, value);
     }
 
     private void gauge(String name, String description, ToDoubleFunction<ReplicaManager> value) {
-        meters.add(
-                Gauge.builder(name, partitions, value).description(description).register(registry));
+        meters.gauge(name, description, () -> value.applyAsDouble(partitions));
     }
 
     @Override
     public void close() {
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }

@@ -1,21 +1,17 @@
 package io.weirlog.server.metrics;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
-import java.util.ArrayList;
-import java.util.List;
+import io.weirlog.server.MeterSet;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /// How the cluster is doing, by this node's image of the metadata. All nodes tell the same, up to how far each of them
 /// has followed: take the highest of what they tell.
 public final class ClusterMeters implements AutoCloseable {
-    private final MeterRegistry registry;
+    private final MeterSet meters;
     private final Supplier<MetadataImage> image;
-    private final List<Meter> meters = new ArrayList<>();
 
     /// All partitions are counted once for each image, however many meters ask.
     private Counts newest = Counts.of(MetadataImage.EMPTY);
@@ -42,7 +38,7 @@ public final class ClusterMeters implements AutoCloseable {
     }
 
     public ClusterMeters(MeterRegistry registry, Supplier<MetadataImage> image) {
-        this.registry = registry;
+        this.meters = new MeterSet(registry);
         this.image = image;
         gauge("weirlog.cluster.brokers", "Brokers that are registered", Counts::brokers);
         gauge("weirlog.cluster.brokers.fenced", "Brokers that are out of service", Counts::fenced);
@@ -55,9 +51,7 @@ public final class ClusterMeters implements AutoCloseable {
     }
 
     private void gauge(String name, String description, ToDoubleFunction<Counts> value) {
-        meters.add(Gauge.builder(name, () -> value.applyAsDouble(counts()))
-                .description(description)
-                .register(registry));
+        meters.gauge(name, description, () -> value.applyAsDouble(counts()));
     }
 
     private synchronized Counts counts() {
@@ -70,6 +64,6 @@ public final class ClusterMeters implements AutoCloseable {
 
     @Override
     public void close() {
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }

@@ -1,11 +1,7 @@
 package io.weirlog.server.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.Timer;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.replication.ReplicaManager;
@@ -14,6 +10,7 @@ import io.weirlog.replication.partition.BadInput;
 import io.weirlog.replication.partition.PartitionStatus;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.replication.partition.ReplicationStats;
+import io.weirlog.server.MeterSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -33,25 +31,24 @@ import java.util.stream.Collectors;
 public final class ReplicationMeters implements AutoCloseable {
     private static final int TOPICS_MAX = 1_000;
     private static final int PARTITIONS_MAX = 10_000;
-    private static final Duration[] LATENCIES = {
-        Duration.ofNanos(200_000),
-        Duration.ofNanos(500_000),
-        Duration.ofMillis(1),
-        Duration.ofMillis(2),
-        Duration.ofMillis(5),
-        Duration.ofMillis(10),
-        Duration.ofMillis(20),
-        Duration.ofMillis(50),
-        Duration.ofMillis(100),
-        Duration.ofMillis(500),
-        Duration.ofSeconds(2),
-        Duration.ofSeconds(10)
-    };
+    private static final List<Duration> LATENCIES = List.of(
+            Duration.ofNanos(200_000),
+            Duration.ofNanos(500_000),
+            Duration.ofMillis(1),
+            Duration.ofMillis(2),
+            Duration.ofMillis(5),
+            Duration.ofMillis(10),
+            Duration.ofMillis(20),
+            Duration.ofMillis(50),
+            Duration.ofMillis(100),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(10));
 
     private final MeterRegistry registry;
+    private final MeterSet meters;
     private final ReplicaManager partitions;
     private final boolean perPartition;
-    private final List<Meter> meters = new ArrayList<>();
     private final List<DynamicGauge> changing = new ArrayList<>();
     private final DynamicGauge lagRecords;
     private final DynamicGauge lagSeconds;
@@ -63,6 +60,7 @@ public final class ReplicationMeters implements AutoCloseable {
     /// @param perPartition whether each partition's size is told, beside the topics'
     public ReplicationMeters(MeterRegistry registry, ReplicaManager partitions, boolean perPartition) {
         this.registry = registry;
+        this.meters = new MeterSet(registry);
         this.partitions = partitions;
         this.perPartition = perPartition;
         leading(
@@ -99,11 +97,13 @@ public final class ReplicationMeters implements AutoCloseable {
                 "Replicas here with damaged offsets that no other replica has supplied",
                 ReplicaDamage::lost);
         for (var kind : BadInput.values()) {
-            meters.add(FunctionCounter.builder(
-                            "weirlog.replication.refused", partitions.replicationStats(), stats -> stats.refused(kind))
-                    .tag("kind", kind.name().toLowerCase(Locale.ROOT))
-                    .description("What other brokers sent that makes no sense")
-                    .register(registry));
+            meters.counter(
+                    "weirlog.replication.refused",
+                    "What other brokers sent that makes no sense",
+                    partitions.replicationStats(),
+                    stats -> stats.refused(kind),
+                    "kind",
+                    kind.name().toLowerCase(Locale.ROOT));
         }
         lagRecords = changing("weirlog.replication.lag.records", "The most that a follower lacks of any partition");
         lagSeconds = changing("weirlog.replication.lag.seconds", "The longest that a follower was not caught up");
@@ -111,38 +111,31 @@ public final class ReplicationMeters implements AutoCloseable {
         topicBytes = changing("weirlog.topic.size.bytes", "The topic's partitions on this broker together");
         topicBytesMax = changing("weirlog.topic.partition.size.bytes.max", "The topic's largest partition here");
         partitionBytes = changing("weirlog.partition.size.bytes", "The partition on this broker");
-        var latency = Timer.builder("weirlog.replication.watermark.latency")
-                .description("From a write by the leader until the high watermark had passed it")
-                .serviceLevelObjectives(LATENCIES)
-                .register(registry);
-        meters.add(latency);
+        var latency = meters.timer(
+                "weirlog.replication.watermark.latency",
+                "From a write by the leader until the high watermark had passed it",
+                LATENCIES);
         partitions.replicationStats().onWatermarkNanos(nanos -> latency.record(nanos, TimeUnit.NANOSECONDS));
     }
 
     private void leading(String name, String description, Predicate<PartitionStatus> condition) {
-        meters.add(Gauge.builder(
-                        name,
-                        partitions,
-                        held -> held.statuses().stream().filter(condition).count())
-                .description(description)
-                .register(registry));
+        meters.gauge(
+                name,
+                description,
+                () -> partitions.statuses().stream().filter(condition).count());
     }
 
     private void damaged(String name, String description, Function<ReplicaDamage, List<OffsetRange>> offsets) {
-        meters.add(Gauge.builder(
-                        name,
-                        partitions,
-                        held -> held.ids().stream()
-                                .filter(id -> !offsets.apply(held.damage(id)).isEmpty())
-                                .count())
-                .description(description)
-                .register(registry));
+        meters.gauge(
+                name,
+                description,
+                () -> partitions.ids().stream()
+                        .filter(id -> !offsets.apply(partitions.damage(id)).isEmpty())
+                        .count());
     }
 
     private void counter(String name, String description, ToLongFunction<ReplicationStats> value) {
-        meters.add(FunctionCounter.builder(name, partitions.replicationStats(), value::applyAsLong)
-                .description(description)
-                .register(registry));
+        meters.counter(name, description, partitions.replicationStats(), value::applyAsLong);
     }
 
     private DynamicGauge changing(String name, String description) {
@@ -191,14 +184,9 @@ public final class ReplicationMeters implements AutoCloseable {
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    @FunctionalInterface
-    private interface Value<T> {
-        double of(T thing);
-    }
-
-    private static <K, T> void rows(DynamicGauge gauge, String tag, Map<K, T> values, Value<T> value) {
+    private static <K, T> void rows(DynamicGauge gauge, String tag, Map<K, T> values, ToDoubleFunction<T> value) {
         var rows = new HashMap<Tags, Double>();
-        values.forEach((key, thing) -> rows.put(Tags.of(tag, key.toString()), value.of(thing)));
+        values.forEach((key, thing) -> rows.put(Tags.of(tag, key.toString()), value.applyAsDouble(thing)));
         gauge.set(rows);
     }
 
@@ -206,6 +194,6 @@ public final class ReplicationMeters implements AutoCloseable {
     public void close() {
         partitions.replicationStats().onWatermarkNanos(nanos -> {});
         changing.forEach(gauge -> gauge.set(Map.of()));
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }

@@ -1,17 +1,15 @@
 package io.weirlog.server.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.weirlog.server.MeterSet;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -20,46 +18,42 @@ import java.util.function.Supplier;
 /// outcomes are few, whatever clients send: what no service knows does not come here.
 final class RequestMeters implements AutoCloseable {
     private static final String PACKAGE = "weirlog.v1.";
-    private static final Duration[] DURATIONS = {
-        Duration.ofNanos(100_000),
-        Duration.ofNanos(500_000),
-        Duration.ofMillis(1),
-        Duration.ofMillis(2),
-        Duration.ofMillis(5),
-        Duration.ofMillis(10),
-        Duration.ofMillis(20),
-        Duration.ofMillis(50),
-        Duration.ofMillis(100),
-        Duration.ofMillis(500),
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(2),
-        Duration.ofSeconds(10)
-    };
+    private static final List<Duration> DURATIONS = List.of(
+            Duration.ofNanos(100_000),
+            Duration.ofNanos(500_000),
+            Duration.ofMillis(1),
+            Duration.ofMillis(2),
+            Duration.ofMillis(5),
+            Duration.ofMillis(10),
+            Duration.ofMillis(20),
+            Duration.ofMillis(50),
+            Duration.ofMillis(100),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(10));
 
-    private final MeterRegistry registry;
+    private final MeterSet meters;
     private final Map<String, Method> methods = new ConcurrentHashMap<>();
     private final Map<AppendStage, Timer> stages = new EnumMap<>(AppendStage.class);
     private final Map<String, LongAdder> streams = new ConcurrentHashMap<>();
     private final LongAdder calls = new LongAdder();
     private final Counter refused;
-    private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
 
     RequestMeters(MeterRegistry registry) {
-        this.registry = registry;
-        this.refused = kept(Counter.builder("weirlog.calls.refused")
-                .description("Calls refused since their address had client.max.calls.per.address open")
-                .register(registry));
-        kept(Gauge.builder("weirlog.calls.open", calls, LongAdder::sum)
-                .description("Calls of clients that are open, streams among them")
-                .register(registry));
+        this.meters = new MeterSet(registry);
+        this.refused = meters.counter(
+                "weirlog.calls.refused", "Calls refused since their address had client.max.calls.per.address open");
+        meters.gauge("weirlog.calls.open", "Calls of clients that are open, streams among them", calls::sum);
         for (var stage : AppendStage.values()) {
             stages.put(
                     stage,
-                    kept(Timer.builder("weirlog.append.stage")
-                            .description("What appends to partitions led here spend in each stage")
-                            .tag("stage", stage.tag())
-                            .serviceLevelObjectives(DURATIONS)
-                            .register(registry)));
+                    meters.timer(
+                            "weirlog.append.stage",
+                            "What appends to partitions led here spend in each stage",
+                            DURATIONS,
+                            "stage",
+                            stage.tag()));
         }
     }
 
@@ -70,10 +64,7 @@ final class RequestMeters implements AutoCloseable {
 
     /// What requests of one kind hold.
     void memory(String kind, Supplier<Number> bytes) {
-        kept(Gauge.builder("weirlog.request.memory.bytes", bytes)
-                .description("Memory that requests hold")
-                .tag("kind", kind)
-                .register(registry));
+        meters.gauge("weirlog.request.memory.bytes", "Memory that requests hold", bytes, "kind", kind);
     }
 
     /// An address had too many calls open.
@@ -102,12 +93,14 @@ final class RequestMeters implements AutoCloseable {
         }
 
         private Timer timer(String code) {
-            return kept(Timer.builder("weirlog.request")
-                    .description("From a request's arrival until it was answered")
-                    .tag("method", tag(name))
-                    .tag("code", code)
-                    .serviceLevelObjectives(DURATIONS)
-                    .register(registry));
+            return meters.timer(
+                    "weirlog.request",
+                    "From a request's arrival until it was answered",
+                    DURATIONS,
+                    "method",
+                    tag(name),
+                    "code",
+                    code);
         }
     }
 
@@ -123,21 +116,13 @@ final class RequestMeters implements AutoCloseable {
     LongAdder open(String method) {
         return Objects.requireNonNull(streams.computeIfAbsent(method, _ -> {
             var open = new LongAdder();
-            kept(Gauge.builder("weirlog.streams.open", open, LongAdder::sum)
-                    .description("Streams of clients that are open")
-                    .tag("method", tag(method))
-                    .register(registry));
+            meters.gauge("weirlog.streams.open", "Streams of clients that are open", open::sum, "method", tag(method));
             return open;
         }));
     }
 
-    private <M extends Meter> M kept(M meter) {
-        meters.add(meter);
-        return meter;
-    }
-
     @Override
     public void close() {
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }

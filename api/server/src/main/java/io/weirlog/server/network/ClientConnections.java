@@ -7,10 +7,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.MeterSet;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.AddressShares;
@@ -20,8 +19,6 @@ import io.weirlog.wire.Problems;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +41,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
 
     private final int connectionsMax;
     private final AddressShares addresses;
-    private final MeterRegistry registry;
+    private final MeterSet meters;
     private final AtomicInteger open = new AtomicInteger();
     private final ConnectedClients clients = new ConnectedClients();
     /// Refused ones that are still there, and the limit that each of them is beyond.
@@ -53,26 +50,18 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, QUIET);
     private final Counter refusedByNode;
     private final Counter refusedByAddress;
-    private final List<Meter> meters = new ArrayList<>();
 
     public ClientConnections(NodeConfig.ClientLimits limits, MeterRegistry registry) {
         this.connectionsMax = limits.connectionsMax();
         this.addresses = new AddressShares(limits.connectionsPerAddressMax());
-        this.registry = registry;
-        meters.add(Gauge.builder("weirlog.connections.open", open, AtomicInteger::get)
-                .description("Connections of clients that are open")
-                .register(registry));
+        this.meters = new MeterSet(registry);
+        meters.gauge("weirlog.connections.open", "Connections of clients that are open", open::get);
         this.refusedByNode = refused("node");
         this.refusedByAddress = refused("address");
     }
 
     private Counter refused(String limit) {
-        var counter = Counter.builder("weirlog.connections.refused")
-                .description("Connections refused since the node, or their address, had as many as it may")
-                .tag("limit", limit)
-                .register(registry);
-        meters.add(counter);
-        return counter;
+        return meters.counter("weirlog.connections.refused", "Connections refused since the node, or their address, had as many as it may", "limit", limit);
     }
 
     /// Who is at the other ends. Each port enters its clients there by itself, once it knows them.
@@ -165,6 +154,6 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
 
     @Override
     public void close() {
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }

@@ -1,12 +1,10 @@
 package io.weirlog.server.partition;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.server.MeterSet;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +43,9 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
 
     private final long reserveBytes;
-    private final MeterRegistry registry;
+    private final MeterSet meters;
     private final ToLongFunction<Path> usableBytes;
     private final List<Directory> directories;
-    private final List<Meter> meters = new ArrayList<>();
     private final ScheduledExecutorService executor;
     private volatile boolean anyIsFull;
 
@@ -80,7 +77,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     public DiskReserve(
             List<Path> folders, long reserveBytes, MeterRegistry registry, ToLongFunction<Path> usableBytes) {
         this.reserveBytes = reserveBytes;
-        this.registry = registry;
+        this.meters = new MeterSet(registry);
         this.usableBytes = usableBytes;
         this.directories = folders.stream().map(Directory::new).toList();
         this.executor = Executors.newSingleThreadScheduledExecutor(
@@ -104,10 +101,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     }
 
     private void gauge(String name, String description, Directory directory, Supplier<Number> value) {
-        meters.add(Gauge.builder(name, value)
-                .description(description)
-                .tag("directory", directory.folder.toString())
-                .register(registry));
+        meters.gauge(name, description, value, "directory", directory.folder.toString());
     }
 
     /// An exception would end the measuring, and the disks would fill to the last byte.
@@ -218,6 +212,6 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }

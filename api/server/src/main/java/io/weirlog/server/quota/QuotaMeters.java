@@ -5,9 +5,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.MeterSet;
 import io.weirlog.server.request.ClientIdentity;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -20,29 +22,32 @@ final class QuotaMeters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaMeters.class);
     private static final Duration QUIET = Duration.ofMinutes(1);
 
-    private final MeterRegistry registry;
+    private final MeterSet meters;
     private final Map<QuotaKey, Timer> delays = new EnumMap<>(QuotaKey.class);
     private final Map<QuotaKey, Counter> refusals = new EnumMap<>(QuotaKey.class);
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, QUIET);
 
     QuotaMeters(MeterRegistry registry) {
-        this.registry = registry;
+        this.meters = new MeterSet(registry);
         for (var key : QuotaKey.values()) {
             switch (key) {
                 case BYTES_WRITTEN_PER_SECOND, BYTES_READ_PER_SECOND, REQUESTS_PER_SECOND ->
                     delays.put(
                             key,
-                            Timer.builder("weirlog.quota.delay")
-                                    .description("How long clients beyond a quota were told to wait, for each request")
-                                    .tag("quota", tag(key))
-                                    .register(registry));
+                            meters.timer(
+                                    "weirlog.quota.delay",
+                                    "How long clients beyond a quota were told to wait, for each request",
+                                    List.of(),
+                                    "quota",
+                                    tag(key)));
                 case PARTITIONS_CREATED_PER_MINUTE ->
                     refusals.put(
                             key,
-                            Counter.builder("weirlog.quota.refused")
-                                    .description("Requests refused since their client is beyond a quota")
-                                    .tag("quota", tag(key))
-                                    .register(registry));
+                            meters.counter(
+                                    "weirlog.quota.refused",
+                                    "Requests refused since their client is beyond a quota",
+                                    "quota",
+                                    tag(key)));
             }
         }
     }
@@ -79,7 +84,6 @@ final class QuotaMeters implements AutoCloseable {
 
     @Override
     public void close() {
-        delays.values().forEach(registry::remove);
-        refusals.values().forEach(registry::remove);
+        meters.close();
     }
 }

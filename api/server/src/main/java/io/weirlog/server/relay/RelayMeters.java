@@ -1,42 +1,34 @@
 package io.weirlog.server.relay;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.ArrayList;
+import io.weirlog.server.MeterSet;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /// What a broker passes on to others.
 final class RelayMeters implements AutoCloseable {
-    private final MeterRegistry registry;
+    private final MeterSet meters;
     private final Map<RelayedRpc, Counter> requests = new EnumMap<>(RelayedRpc.class);
     private final Map<RelayedRpc, Counter> bytes = new EnumMap<>(RelayedRpc.class);
-    private final List<Meter> meters = new ArrayList<>();
 
     RelayMeters(MeterRegistry registry, InFlight inFlight) {
-        this.registry = registry;
+        this.meters = new MeterSet(registry);
         for (var rpc : RelayedRpc.values()) {
             requests.put(rpc, counter("weirlog.relay.requests", "Requests passed on to other brokers", rpc));
             bytes.put(rpc, counter("weirlog.relay.bytes", "Bytes of record batches passed on, either way", rpc));
-            meters.add(Gauge.builder("weirlog.relay.in.flight", inFlight.of(rpc), AtomicInteger::get)
-                    .description("Requests that wait for other brokers on behalf of clients")
-                    .tag("rpc", rpc.tag())
-                    .register(registry));
+            meters.gauge(
+                    "weirlog.relay.in.flight",
+                    "Requests that wait for other brokers on behalf of clients",
+                    inFlight.of(rpc)::get,
+                    "rpc",
+                    rpc.tag());
         }
     }
 
     private Counter counter(String name, String description, RelayedRpc rpc) {
-        var counter = Counter.builder(name)
-                .description(description)
-                .tag("rpc", rpc.tag())
-                .register(registry);
-        meters.add(counter);
-        return counter;
+        return meters.counter(name, description, "rpc", rpc.tag());
     }
 
     void request(RelayedRpc rpc) {
@@ -49,6 +41,6 @@ final class RelayMeters implements AutoCloseable {
 
     @Override
     public void close() {
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }
