@@ -21,7 +21,6 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;

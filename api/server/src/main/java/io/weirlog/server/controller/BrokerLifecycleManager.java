@@ -14,6 +14,7 @@ import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.NotActive;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.server.Timers;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.wire.Problems;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -58,8 +58,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private final UUID incarnation;
     private final Subject subject;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-life").factory());
+    private final ScheduledExecutorService timer = Timers.named("weirlog-life");
 
     private BrokerWish wish = BrokerWish.BROKER_WISH_SERVE;
     private Optional<BrokerStanding> standing = Optional.empty();

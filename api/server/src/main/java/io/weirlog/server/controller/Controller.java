@@ -25,6 +25,7 @@ import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.FeatureGate;
+import io.weirlog.server.Timers;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,7 +35,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -52,8 +52,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final Supplier<QuorumRole> role;
     private final Submitter quorum;
     private final MetadataFeed feed;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-controller").factory());
+    private final ScheduledExecutorService thread = Timers.named("weirlog-controller");
 
     private final PreviousControllers former;
     private final BrokerLiveness liveness;

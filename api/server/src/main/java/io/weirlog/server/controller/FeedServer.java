@@ -18,6 +18,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.controller.RecentChanges;
 import io.weirlog.metadata.controller.RecentChanges.Next;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Timers;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
@@ -26,7 +27,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +47,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     private static final int CHUNK_BYTES_MAX = 256 * 1024;
     private static final int EVENTS_A_MESSAGE_MAX = 500;
 
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-feed").factory());
+    private final ScheduledExecutorService thread = Timers.named("weirlog-feed");
     /// Held for moments: by the feed that adds and the thread that sends.
     private final ReentrantLock lock = new ReentrantLock();
 

@@ -18,6 +18,7 @@ import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.server.Timers;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.wire.Problems;
@@ -25,7 +26,6 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +47,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private final Controllers controllers;
     private final NodeConnections connections;
     private final LocalFeed feed;
-    private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-follow").factory());
+    private final ScheduledExecutorService watch = Timers.named("weirlog-follow");
 
     /// The stream in use; what an earlier one still brings is ignored. Guarded by `this`.
     private @Nullable Following current;

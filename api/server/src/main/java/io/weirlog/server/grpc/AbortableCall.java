@@ -4,8 +4,8 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.Problems;
 
 /// A call that another thread may close while its service still sends. Later messages are dropped.
 public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
@@ -42,19 +42,12 @@ public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> 
     public synchronized void end(Problem problem) {
         if (!ended) {
             fromOutside = true;
-            end(this, problem);
+            ServiceBuilder.refuse(this, problem);
         }
     }
 
     /// Whether the service does not know yet that the call is over.
     public boolean wasEndedFromOutside() {
         return fromOutside;
-    }
-
-    /// Ends any call so, from its own thread.
-    public static void end(ServerCall<?, ?> call, Problem problem) {
-        var reason = Problems.toStatus(problem);
-        var trailers = Status.trailersFromThrowable(reason);
-        call.close(reason.getStatus(), trailers == null ? new Metadata() : trailers);
     }
 }

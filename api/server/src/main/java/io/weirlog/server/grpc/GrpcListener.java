@@ -11,7 +11,6 @@ import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -27,8 +26,8 @@ import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.network.RequestDecoder;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -133,10 +132,7 @@ public final class GrpcListener implements ClientListener {
             if (serving) {
                 return next.startCall(call, headers);
             }
-            var refusal = Problems.toStatus(ServerProblems.starting());
-            var trailers = Status.trailersFromThrowable(refusal);
-            call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-            return new ServerCall.Listener<>() {};
+            return ServiceBuilder.refuse(call, ServerProblems.starting());
         }
     }
 

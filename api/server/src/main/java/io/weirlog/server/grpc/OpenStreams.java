@@ -1,10 +1,10 @@
 package io.weirlog.server.grpc;
 
+import io.weirlog.server.Timers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -34,8 +34,7 @@ public final class OpenStreams implements AutoCloseable {
     }
 
     public OpenStreams() {
-        this(Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name("weirlog-heartbeat").factory()));
+        this(Timers.named("weirlog-heartbeat"));
     }
 
     /// @param timer is shut down when this is closed

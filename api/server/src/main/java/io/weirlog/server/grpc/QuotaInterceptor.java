@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.request.Throttle;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Payload;
@@ -27,9 +28,6 @@ import java.util.concurrent.Executor;
 public final class QuotaInterceptor implements ServerInterceptor {
     /// Milliseconds.
     static final Metadata.Key<String> TOLD = Metadata.Key.of("weirlog-throttle-ms", Metadata.ASCII_STRING_MARSHALLER);
-
-
-
 
     /// A client that would have to wait longer hears when to come back, rather than to keep the call open.
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
@@ -57,7 +55,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
         var origin = RequestOrigin.current();
         var method = call.getMethodDescriptor();
         var quotas = RpcTable.row(method).map(Rpc::quotas).orElse(List.of());
-if (quotas.isEmpty()) {
+        if (quotas.isEmpty()) {
             return next.startCall(call, headers);
         }
         origin.chargedBy(throttle);
@@ -70,8 +68,7 @@ if (quotas.isEmpty()) {
         var owed = use.owed();
         // A port of this node makes calls for its clients. It has places for few, and they are for everybody.
         if (owed.compareTo(isLocal(call) ? Duration.ZERO : WAIT_MAX) > 0) {
-            AbortableCall.end(call, use.refusal());
-            return new ServerCall.Listener<>() {};
+            return ServiceBuilder.refuse(call, use.refusal());
         }
         var _ = origin.charge(QuotaKey.REQUESTS_PER_SECOND, 1);
         ServerCallHandler<Q, R> charged = (begun, sent) -> begin(begun, sent, next, use);

@@ -5,7 +5,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.server.LogRateLimiter;
@@ -15,7 +14,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.AddressShares;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ConnectedClients;
-import io.weirlog.wire.Problems;
+import io.weirlog.server.request.ServiceBuilder;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -61,7 +60,11 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     }
 
     private Counter refused(String limit) {
-        return meters.counter("weirlog.connections.refused", "Connections refused since the node, or their address, had as many as it may", "limit", limit);
+        return meters.counter(
+                "weirlog.connections.refused",
+                "Connections refused since the node, or their address, had as many as it may",
+                "limit",
+                limit);
     }
 
     /// Who is at the other ends. Each port enters its clients there by itself, once it knows them.
@@ -139,10 +142,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     ///
     /// @param limit that is reached
     public static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, String limit) {
-        var refusal = Problems.toStatus(ServerProblems.overloaded(limit));
-        var trailers = Status.trailersFromThrowable(refusal);
-        call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-        return new ServerCall.Listener<>() {};
+        return ServiceBuilder.refuse(call, ServerProblems.overloaded(limit));
     }
 
     private static String host(Optional<SocketAddress> peer) {

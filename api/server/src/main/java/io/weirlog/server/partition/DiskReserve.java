@@ -3,13 +3,13 @@ package io.weirlog.server.partition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.server.MeterSet;
+import io.weirlog.server.Timers;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -80,8 +80,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         this.meters = new MeterSet(registry);
         this.usableBytes = usableBytes;
         this.directories = folders.stream().map(Directory::new).toList();
-        this.executor = Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name("weirlog-disk-reserve").factory());
+        this.executor = Timers.named("weirlog-disk-reserve");
         measure();
         directories.forEach(this::meters);
         var _ = executor.scheduleWithFixedDelay(this::look, MEASURE_MILLIS, MEASURE_MILLIS, TimeUnit.MILLISECONDS);

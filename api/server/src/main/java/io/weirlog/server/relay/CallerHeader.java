@@ -6,7 +6,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.common.BrokerId;
@@ -14,8 +13,8 @@ import io.weirlog.internal.v1.Caller;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.Problems;
 import java.util.Optional;
 
 /// Public services that brokers call among themselves have no field for the caller: it stands in a header. Without it,
@@ -43,10 +42,7 @@ public final class CallerHeader {
                 if (problem.isEmpty()) {
                     return next.startCall(call, headers);
                 }
-                var refusal = Problems.toStatus(problem.get());
-                var trailers = Status.trailersFromThrowable(refusal);
-                call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-                return new ServerCall.Listener<>() {};
+                return ServiceBuilder.refuse(call, problem.get());
             }
         };
     }

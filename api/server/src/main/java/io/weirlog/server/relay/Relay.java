@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Timers;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ProblemException;
@@ -22,7 +23,6 @@ import io.weirlog.wire.Problems;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -43,8 +43,7 @@ public final class Relay implements AutoCloseable {
     private final int messageBytesMax;
     private final InFlight inFlight;
     private final RelayMeters meters;
-    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-relay-timer").factory());
+    private final ScheduledExecutorService timers = Timers.named("weirlog-relay-timer");
 
     /// @param addresses where brokers listen for other nodes, as far as it is known
     /// @param messageBytesMax the largest message that another broker may answer with

@@ -1,8 +1,6 @@
 package io.weirlog.server.replication;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
@@ -15,6 +13,7 @@ import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.partition.ReplicationStats;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.tls.RawStreams;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.BufferSource;
@@ -41,14 +40,8 @@ public final class ReplicationApi {
     }
 
     public ServerServiceDefinition definition(BufferSource buffers) {
-        MethodDescriptor<FollowRequest, Framed<FollowResponse>> follow = FollowMethod.of(buffers);
-        var descriptor = ServiceDescriptor.newBuilder(ReplicationServiceGrpc.SERVICE_NAME)
-                .setSchemaDescriptor(
-                        ReplicationServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
-                .addMethod(follow)
-                .build();
-        return ServerServiceDefinition.builder(descriptor)
-                .addMethod(follow, ServerCalls.asyncBidiStreamingCall(this::follow))
+        return new ServiceBuilder(ReplicationServiceGrpc.getServiceDescriptor())
+                .add(FollowMethod.of(buffers), ServerCalls.asyncBidiStreamingCall(this::follow))
                 .build();
     }
 

@@ -1,7 +1,9 @@
 package io.weirlog.server.request;
 
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -10,9 +12,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -90,6 +94,13 @@ public final class ServiceBuilder {
         }
         LOG.error("a request could not be answered", cause);
         return Problems.toStatus(ServerProblems.internal("the request failed: see the broker's log"));
+    }
+
+        /// Ends a call with a problem, from the call's own thread. Returns a listener that ignores the rest of the call.
+    public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Problem problem) {
+        var reason = Problems.toStatus(problem);
+        call.close(reason.getStatus(), Objects.requireNonNullElseGet(reason.getTrailers(), Metadata::new));
+        return new ServerCall.Listener<>() {};
     }
 
     /// Makes a unary call that answers to an observer, and returns its response.

@@ -4,13 +4,13 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.server.Timers;
 import io.weirlog.tls.TlsKeys;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -29,8 +29,7 @@ final class CertificateReloader implements AutoCloseable {
     private final List<Meter> own = new ArrayList<>();
     private final Counter changed;
     private final Counter failed;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-tls-watch").factory());
+    private final ScheduledExecutorService timer = Timers.named("weirlog-tls-watch");
 
     CertificateReloader(TlsKeys keys, Duration interval, MeterRegistry meters) {
         this.keys = keys;

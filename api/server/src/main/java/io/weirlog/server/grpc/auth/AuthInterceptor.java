@@ -9,11 +9,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.grpc.AbortableCall;
 import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.AccessProblems;
 import io.weirlog.server.security.AclAuthorizer;
 import io.weirlog.server.security.AuditLog;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Authenticates each call of a client, and authorizes each of its requests.
 ///
 /// ```
-/// headers --> who is it --> each request: its needs, by the method's row in RpcRights --> the service
+/// headers --> who is it --> each request: its needs, by the method's row in RpcTable --> the service
 ///             (unknown: UNAUTHENTICATED)  (not met: PERMISSION_DENIED)
 /// ```
 /// Services see only [CallRights].
@@ -69,7 +69,7 @@ final class AuthInterceptor implements ServerInterceptor {
         var method = call.getMethodDescriptor().getFullMethodName();
         var rpc = RpcTable.row(call.getMethodDescriptor()).orElse(null);
         if (rpc == null) {
-            return refuse(call, ServerProblems.internal("nobody has said what " + method + " takes"));
+            return ServiceBuilder.refuse(call, ServerProblems.internal("nobody has said what " + method + " takes"));
         }
         if (rpc.kind() == Rpc.Kind.OPEN) {
             return next.startCall(call, headers);
@@ -152,7 +152,8 @@ final class AuthInterceptor implements ServerInterceptor {
                 admitted = refused(call, headers, next, rpc, refused);
             } catch (RuntimeException e) {
                 LOG.error("a login failed", e);
-                admitted = refuse(call, ServerProblems.internal("the login failed: see the broker's log"));
+                admitted =
+                        ServiceBuilder.refuse(call, ServerProblems.internal("the login failed: see the broker's log"));
             }
             listener.begin(admitted);
         }));
@@ -167,12 +168,7 @@ final class AuthInterceptor implements ServerInterceptor {
         // it.
         return authorizer.observes(origin.client(), refused) && !refused.isExpired()
                 ? admit(call, headers, next, rpc, new Authentication(origin, Optional.empty(), Optional.empty()))
-                : refuse(call, AccessProblems.problem(refused));
-    }
-
-    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Problem problem) {
-        AbortableCall.end(call, problem);
-        return new ServerCall.Listener<>() {};
+                : ServiceBuilder.refuse(call, AccessProblems.problem(refused));
     }
 
     private <Q, R> ServerCall.Listener<Q> admit(
@@ -184,7 +180,7 @@ final class AuthInterceptor implements ServerInterceptor {
         // Before the service opens a stream, and before the first request is read: that may be large.
         var client = authentication.origin().client();
         if (!authorizer.allows(client, SOMEBODY)) {
-            return refuse(call, AccessProblems.problem(client, SOMEBODY));
+            return ServiceBuilder.refuse(call, AccessProblems.problem(client, SOMEBODY));
         }
         var callAuthorizer = new CallAuthorizer(rpc, authentication, authorizer, metadata, auditLog);
         var watched = call.getMethodDescriptor().getType() != MethodType.UNARY;

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.auth;
 
 import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.server.Timers;
 import io.weirlog.server.grpc.AbortableCall;
 import io.weirlog.server.security.AccessProblems;
 import io.weirlog.server.security.AclAuthorizer;
@@ -12,7 +13,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -28,8 +28,7 @@ final class AuthorizedStreams implements AutoCloseable {
     private final BrokerAuthenticator authenticator;
     private final AclAuthorizer authorizer;
     private final Clock clock;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-access").factory());
+    private final ScheduledExecutorService timer = Timers.named("weirlog-access");
 
     private static final class Open {
         private final CallAuthorizer callAuthorizer;

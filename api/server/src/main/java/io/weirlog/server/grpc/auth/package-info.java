@@ -1,4 +1,4 @@
-/// Access control for gRPC calls. Begin with [AuthInterceptor]. [RpcRights] lists the permissions of each method, and
+/// Access control for gRPC calls. Begin with [AuthInterceptor]. `RpcTable` lists the permissions of each method, and
 /// [AccessControl] wires it all.
 @NullMarked
 package io.weirlog.server.grpc.auth;

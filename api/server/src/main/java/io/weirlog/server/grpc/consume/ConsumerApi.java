@@ -10,6 +10,7 @@ import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Timers;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.group.GroupPort;
 import io.weirlog.server.partition.PartitionReads;
@@ -36,7 +37,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /// `weirlog.v1.ConsumerService`.
@@ -54,8 +54,7 @@ public final class ConsumerApi implements AutoCloseable {
     private final RequestMemory unreadMemory;
     private final DataPlane methods;
     private final Executor executor;
-    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-fetch-timer").factory());
+    private final ScheduledExecutorService timers = Timers.named("weirlog-fetch-timer");
 
     /// @param executor where reads happen: they may wait for a disk
     /// @param relay the way to other leaders; empty where other brokers call: what they ask for goes no further

@@ -10,6 +10,7 @@ import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
@@ -40,15 +41,13 @@ import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /// Wires consumer groups: this broker's coordinators, the routes to all others, and the services in front of them.
 public final class GroupServices implements AutoCloseable {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
-    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-groups-timer").factory());
+    private final ScheduledExecutorService timers = Timers.named("weirlog-groups-timer");
     private final Executor executor;
     private final Coordinators<GroupRequest, GroupReply> coordinators;
     private final TransactionConfirmations confirmations;

@@ -7,6 +7,7 @@ import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.Timers;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
@@ -27,7 +28,6 @@ import io.weirlog.server.transaction.TransactionKind;
 import io.weirlog.server.transaction.TransactionsTopic;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /// Wires transactions: this broker's coordinators, their marker writer, the routes to other coordinators, and the
@@ -35,8 +35,7 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class TransactionServices implements AutoCloseable {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
-    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("weirlog-transactions-timer").factory());
+    private final ScheduledExecutorService timers = Timers.named("weirlog-transactions-timer");
     private final TopicLookup topics;
     private final Relay relay;
     private final Executor executor;
