@@ -28,31 +28,6 @@ public record BatchAppend(
         Optional<String> transactionalId,
         boolean joins,
         boolean startsAnywhere) {
-
-    /// One whose producer must be known, or begin at sequence 0.
-    public BatchAppend(
-            TopicPartition id,
-            ReceivedPayload batch,
-            Acks acks,
-            Optional<Offset> expectedBaseOffset,
-            boolean imported,
-            long deadlineNanos,
-            Optional<ClientIdentity> peer,
-            Optional<String> transactionalId,
-            boolean joins) {
-        this(id, batch, acks, expectedBaseOffset, imported, deadlineNanos, peer, transactionalId, joins, false);
-    }
-    /// One of a producer that is in no transaction.
-    public BatchAppend(
-            TopicPartition id,
-            ReceivedPayload batch,
-            Acks acks,
-            Optional<Offset> expectedBaseOffset,
-            long deadlineNanos,
-            Optional<ClientIdentity> peer) {
-        this(id, batch, acks, expectedBaseOffset, false, deadlineNanos, peer, Optional.empty(), false);
-    }
-
     BatchAppend withDeadlineNanos(long newDeadlineNanos) {
         return new BatchAppend(
                 id,

@@ -96,7 +96,7 @@ public final class ServiceBuilder {
         return Problems.toStatus(ServerProblems.internal("the request failed: see the broker's log"));
     }
 
-        /// Ends a call with a problem, from the call's own thread. Returns a listener that ignores the rest of the call.
+    /// Ends a call with a problem, from the call's own thread. Returns a listener that ignores the rest.
     public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Problem problem) {
         var reason = Problems.toStatus(problem);
         call.close(reason.getStatus(), Objects.requireNonNullElseGet(reason.getTrailers(), Metadata::new));

@@ -70,8 +70,12 @@ class BatchAppendsTest {
                 ReceivedPayload.of(batch, givenBack::incrementAndGet),
                 Acks.ALL,
                 expected,
+                false,
                 System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                PEER);
+                PEER,
+                Optional.empty(),
+                false,
+                false);
     }
 
     private static AppendResult outcome(BatchAppends appends, BatchAppend append) throws Exception {
@@ -84,7 +88,6 @@ class BatchAppendsTest {
         var outcome = outcome(appends, append(LedPartition.ID, batch, Optional.empty()));
         return assertInstanceOf(AppendResult.NotAppended.class, outcome).refusal();
     }
-
 
     @Test
     void aBatchGoesIntoTheLogWhereItsWriterExpects() throws Exception {
@@ -108,8 +111,8 @@ class BatchAppendsTest {
     void aLeaderThatCannotProveItDoesNotJudgeItsLog() throws Exception {
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF, new BrokerId(2)))) {
             var append = append(LedPartition.ID, batch(1).build(), Optional.of(new Offset(7)));
-            var refused = assertInstanceOf(
-                    AppendResult.NotAppended.class, outcome(led.appends(memory, MUCH_FREE), append));
+            var refused =
+                    assertInstanceOf(AppendResult.NotAppended.class, outcome(led.appends(memory, MUCH_FREE), append));
             assertInstanceOf(AppendRefusal.NotLeader.class, refused.refusal());
         }
     }
@@ -158,11 +161,16 @@ class BatchAppendsTest {
         try (var led = led()) {
             var appends = led.appends(memory, MUCH_FREE);
             memory.take(PEER, 4_990);
-            assertEquals(refused(new AppendRefusal.Overloaded("memory for requests from one address (request.memory.percent.per.address)")), appends.admit(append()));
+            assertEquals(
+                    refused(new AppendRefusal.Overloaded(
+                            "memory for requests from one address (request.memory.percent.per.address)")),
+                    appends.admit(append()));
             assertInstanceOf(AppendResult.Appended.class, outcome(appends, append()));
             memory.release(PEER, 4_990);
             memory.take(Optional.empty(), 9_990);
-            assertEquals(refused(new AppendRefusal.Overloaded("memory for requests (request.memory.bytes)")), appends.admit(append()));
+            assertEquals(
+                    refused(new AppendRefusal.Overloaded("memory for requests (request.memory.bytes)")),
+                    appends.admit(append()));
             assertInstanceOf(AppendResult.Appended.class, outcome(appends, append()));
             memory.release(Optional.empty(), 9_990);
         }

@@ -74,8 +74,12 @@ class ProducerOwnersTest {
                         ReceivedPayload.of(batch.build(), () -> {}),
                         Acks.ALL,
                         Optional.empty(),
+                        false,
                         System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                        Optional.of(client)),
+                        Optional.of(client),
+                        Optional.empty(),
+                        false,
+                        false),
                 outcome::complete);
         return outcome.get(20, TimeUnit.SECONDS);
     }

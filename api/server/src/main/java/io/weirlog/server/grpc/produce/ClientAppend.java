@@ -169,7 +169,8 @@ record ClientAppend(
                 System.nanoTime() + (timeoutNanos == 0 ? DEFAULT_TIMEOUT_NANOS : timeoutNanos),
                 peer,
                 isTransactional() ? Optional.of(transactionalId) : Optional.empty(),
-                true);
+                true,
+                false);
     }
 
     /// Bytes that the order holds in memory.

@@ -89,8 +89,12 @@ class AppendLaneTest {
                 Payload.of(ByteBuffer.allocate(10)),
                 Acks.ALL,
                 Optional.empty(),
+                false,
                 ways.nowNanos + timeoutNanos,
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false);
         var memory = new MemoryShare(new RequestMemory(1, 1), Optional.empty(), 0, 1);
         lane.append(new CheckedBatch(append, "t", number, memory), false, answer -> told.add(number + outcome(answer)));
     }

@@ -113,8 +113,12 @@ class ProduceLinkTest {
                 Payload.of(builder.build()),
                 Acks.ALL,
                 Optional.empty(),
+                false,
                 System.nanoTime() + timeoutNanos,
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false);
         var memory = new MemoryShare(new RequestMemory(1, 1), Optional.empty(), 0, 1);
         link.append(new CheckedBatch(append, "t", 1, memory), answer -> {
             var relayed = assertInstanceOf(LeaderAnswer.Relayed.class, answer);
