@@ -93,13 +93,4 @@ class ConcurrentUseTest {
         }
     }
 
-    @Test
-    void aLockIsHeldByOne() throws Exception {
-        var storage = new FileStorage();
-        var file = directory.resolve("lock");
-        try (var held = storage.lock(file).orElseThrow()) {
-            assertTrue(storage.lock(file).isEmpty(), "held: " + held);
-        }
-        storage.lock(file).orElseThrow().close();
-    }
 }

@@ -74,10 +74,6 @@ final class UnsyncedStorage implements Storage {
         directorySyncs.incrementAndGet();
     }
 
-    @Override
-    public Optional<Closeable> lock(Path file) throws IOException {
-        return files.lock(file);
-    }
 
     private void countChange() throws IOException {
         failIf(changesLeft.getAndUpdate(left -> Math.max(0, left - 1)) == 0);

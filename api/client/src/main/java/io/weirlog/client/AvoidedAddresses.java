@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.common.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -7,8 +8,7 @@ import java.util.Map;
 /// Which brokers could not be reached lately: others are asked first, and pass requests on, for a time that
 /// doubles with each failure. Pure but for its lock: several threads fail and succeed.
 final class AvoidedAddresses {
-    private static final long FIRST_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final int DOUBLINGS_MAX = 6;
+    private static final Backoff AVOIDED = new Backoff(5_000, 320_000);
     /// Brokers come and go under new addresses; the oldest entries are forgotten.
     private static final int ADDRESSES_MAX = 10_000;
 
@@ -21,8 +21,8 @@ final class AvoidedAddresses {
             failures.values().removeIf(each -> nowNanos - each.untilNanos() >= 0);
         }
         var before = failures.get(address);
-        var count = before == null ? 1 : Math.min(before.count() + 1, DOUBLINGS_MAX + 1);
-        failures.put(address, new Failures(count, nowNanos + (FIRST_NANOS << (count - 1))));
+        var count = before == null ? 1 : before.count() + 1;
+        failures.put(address, new Failures(count, nowNanos + Duration.ofMillis(AVOIDED.millis(count - 1)).toNanos()));
     }
 
     synchronized void reached(Address address) {

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.common.Futures;
 import io.grpc.Status;
 import io.weirlog.v1.CommitPosition;
 import io.weirlog.v1.ErrorReason;
@@ -71,8 +72,7 @@ final class GroupCommitter {
         var begun = assignments.takeBegun();
         if (!begun.isEmpty()) {
             logFailure(commit(begun).whenComplete((nothing, failure) -> {
-                var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause instanceof WeirlogException known && ReconnectingStream.mayPass(known.problem(), 1)) {
+                if (failure != null && Futures.cause(failure) instanceof WeirlogException known && ReconnectingStream.mayPass(known.problem(), 1)) {
                     begunFailed = true;
                 }
             }));

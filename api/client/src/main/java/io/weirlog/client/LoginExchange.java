@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.wire.ScramKeys;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -39,7 +40,7 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
 
     LoginExchange(PasswordMechanism mechanism, String user, char[] password) {
         this.mechanism = mechanism;
-        this.scram = new ScramExchange(new ScramKeys(mechanism), user, password);
+        this.scram = new ScramExchange(ScramKeys.of(mechanism), user, password);
     }
 
     CompletableFuture<Session> begin(Channel channel) {

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.wire.ScramKeys;
 import com.google.protobuf.ByteString;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
@@ -71,7 +72,7 @@ final class PasswordHashes {
     }
 
     static PasswordVerifier verifier(PasswordMechanism mechanism, char[] password, byte[] salt, int iterations) {
-        var keys = new ScramKeys(mechanism);
+        var keys = ScramKeys.of(mechanism);
         var salted = keys.salted(password, salt, iterations);
         return PasswordVerifier.newBuilder()
                 .setMechanism(mechanism)

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.common.Futures;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -70,7 +71,7 @@ final class PasswordLogin implements ClientInterceptor {
     private CompletableFuture<LoginExchange.Session> logIn(Channel channel) {
         var usual = mechanism.get();
         return new LoginExchange(usual, user, password).begin(channel).exceptionallyCompose(failure -> {
-            if (Problems.fromThrowable(cause(failure)).getReason() != ErrorReason.ERROR_REASON_LOGIN_REFUSED) {
+            if (Problems.fromThrowable(Futures.cause(failure)).getReason() != ErrorReason.ERROR_REASON_LOGIN_REFUSED) {
                 return CompletableFuture.failedFuture(failure);
             }
             // The broker does not say whether it knows the user by the other mechanism only.
@@ -94,9 +95,6 @@ final class PasswordLogin implements ClientInterceptor {
         }
     }
 
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
 
     /// The trailers of a call. One that failed with its login has those of the login, in which the broker explains it.
     private static Metadata explained(
@@ -108,7 +106,7 @@ final class PasswordLogin implements ClientInterceptor {
             login.join();
             return trailers;
         } catch (CompletionException e) {
-            var failure = cause(e);
+            var failure = Futures.cause(e);
             var explanation = Status.trailersFromThrowable(failure);
             return explanation != null && Status.fromThrowable(failure).getCode() == status.getCode()
                     ? explanation
@@ -130,7 +128,7 @@ final class PasswordLogin implements ClientInterceptor {
                 if (failure == null) {
                     applier.apply(ClientLogin.headers(login.token()));
                 } else {
-                    applier.fail(Status.fromThrowable(cause(failure)));
+                    applier.fail(Status.fromThrowable(Futures.cause(failure)));
                 }
             });
         }

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.common.Backoff;
 import io.grpc.Status;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
@@ -13,13 +14,9 @@ import io.weirlog.v1.Problem;
 /// | may pass, and surely nothing was appended | again, after a growing delay | again |
 /// | another broker, or newer metadata, may help | again after a refresh, at once if the leader was named | again |
 /// | will come again | fails | fails |
-///
-/// @param firstDelayMillis the delay before the first retry; it doubles with each
-/// @param delayMillisMax where it stops growing
-record RetryPolicy(long firstDelayMillis, long delayMillisMax) {
-    static final RetryPolicy DEFAULT = new RetryPolicy(20, 1_000);
+record RetryPolicy(Backoff backoff) {
+    static final RetryPolicy DEFAULT = new RetryPolicy(new Backoff(20, 1_000));
 
-    private static final int DOUBLINGS_MAX = 20;
     private static final double JITTER_SPREAD = 0.4;
 
     /// What to do now.
@@ -83,9 +80,7 @@ record RetryPolicy(long firstDelayMillis, long delayMillisMax) {
 
     /// The growing delay before retry number `attempts`.
     long delayMillis(int attempts, double jitter) {
-        var doublings = Math.min(Math.max(attempts - 1, 0), DOUBLINGS_MAX);
-        var delay = Math.min(delayMillisMax, firstDelayMillis << doublings);
-        return Math.round(delay * (1 - JITTER_SPREAD / 2 + JITTER_SPREAD * jitter));
+        return Math.round(backoff.millis(attempts - 1) * (1 - JITTER_SPREAD / 2 + JITTER_SPREAD * jitter));
     }
 
     /// Whether no broker was reached, or the connection to it broke: nobody explained the failure.

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.wire.ScramKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

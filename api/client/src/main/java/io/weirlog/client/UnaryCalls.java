@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.common.Backoff;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -26,9 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCalls {
     /// How long a broker may take for its answer while there are others to ask; each time that none answers, twice
     /// as long: some requests take their time.
-    private static final long ATTEMPT_NANOS = Duration.ofSeconds(3).toNanos();
-
-    private static final int DOUBLINGS_MAX = 10;
+    private static final Backoff ATTEMPT = new Backoff(3_000, 3_072_000);
 
     private final Connections connections;
 
@@ -44,7 +43,7 @@ final class UnaryCalls {
     ///
     /// @param silent how many times nobody has answered
     static Duration attempt(int silent) {
-        return Duration.ofNanos(ATTEMPT_NANOS << Math.min(silent, DOUBLINGS_MAX));
+        return Duration.ofMillis(ATTEMPT.millis(silent));
     }
 
     /// @throws WeirlogException if a broker refuses for good, no broker can be reached, or time is up

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.Backoff;
 import io.grpc.Status;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
@@ -37,7 +38,7 @@ class RetryPolicyTest {
             ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
             ErrorReason.ERROR_REASON_TIMED_OUT);
 
-    private final RetryPolicy policy = new RetryPolicy(100, 1_000);
+    private final RetryPolicy policy = new RetryPolicy(new Backoff(100, 1_000));
 
     private static Problem problem(ErrorReason reason) {
         return Problems.problem(Status.Code.FAILED_PRECONDITION, reason, "no");

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.wire.ScramKeys;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.grpc.Metadata;
@@ -37,7 +38,7 @@ final class TestLogins extends AccessServiceGrpc.AccessServiceImplBase implement
     /// @param lifetime that clients are told; below zero it looks as if their clock were ahead
     TestLogins(PasswordMechanism mechanism, String password, Duration lifetime) {
         this.user = PasswordHashes.verifier(mechanism, password.toCharArray(), new byte[16], 4_096);
-        this.keys = new ScramKeys(mechanism);
+        this.keys = ScramKeys.of(mechanism);
         this.lifetime = lifetime;
     }
 

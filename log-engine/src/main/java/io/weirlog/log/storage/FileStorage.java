@@ -119,19 +119,6 @@ public final class FileStorage implements Storage {
         return LinuxFileSystemSync.open(directory);
     }
 
-    @Override
-    public Optional<Closeable> lock(Path file) throws IOException {
-        var channel = open(file, WRITE, CREATE);
-        try {
-            if (channel.tryLock() != null) {
-                return Optional.of(channel);
-            }
-        } catch (OverlappingFileLockException e) {
-            // Taken by this very process.
-        }
-        channel.close();
-        return Optional.empty();
-    }
 
     private static FileChannel open(Path file, OpenOption... options) throws IOException {
         try {

@@ -121,8 +121,6 @@ public interface Storage {
         return Optional.empty();
     }
 
-    /// Takes the lock that this file stands for, against every other process and this one; empty if it is taken.
-    Optional<Closeable> lock(Path file) throws IOException;
 
     interface FileSystemSync extends Closeable {
         /// Makes all bytes, sizes and names durable that there were before the call. After an exception nothing is

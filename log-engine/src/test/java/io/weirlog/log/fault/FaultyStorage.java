@@ -2,7 +2,6 @@ package io.weirlog.log.fault;
 
 import io.weirlog.log.storage.MappedIndexes;
 import io.weirlog.log.storage.Storage;
-import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -12,10 +11,8 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// A disk in memory that knows what is durable apart from what was written.
 ///
@@ -32,7 +29,6 @@ public final class FaultyStorage implements Storage {
     private final Faults faults;
     private final Node.Directory root;
     private final List<Change.OfNames> pendingNames = new ArrayList<>();
-    private final Set<Node> locked = new HashSet<>();
     private final boolean oneThread;
     private final MappedIndexes mappedIndexes;
     private long nextChange;
@@ -197,16 +193,7 @@ public final class FaultyStorage implements Storage {
         pendingNames.clear();
     }
 
-    @Override
-    public synchronized Optional<Closeable> lock(Path file) throws IOException {
-        openForWrite(file).close();
-        var node = file(file);
-        return locked.add(node) ? Optional.of(() -> unlock(node)) : Optional.empty();
-    }
 
-    private synchronized void unlock(Node node) {
-        locked.remove(node);
-    }
 
     private Optional<Node> find(Path path) {
         Node node = root;

@@ -202,11 +202,6 @@ class FaultyStorageTest {
                 assertEquals(2, mapped.get(ValueLayout.JAVA_BYTE, 2));
                 assertThrows(RuntimeException.class, () -> mapped.set(ValueLayout.JAVA_BYTE, 0, (byte) 1), "read-only");
             }
-            var lock = disk.lock(folder.resolve("lock")).orElseThrow();
-            assertTrue(disk.lock(folder.resolve("lock")).isEmpty());
-            lock.close();
-            disk.lock(folder.resolve("lock")).orElseThrow().close();
-            disk.delete(folder.resolve("lock"));
             assertThrows(IOException.class, () -> disk.delete(folder));
             disk.delete(folder.resolve("g"));
             disk.delete(folder);

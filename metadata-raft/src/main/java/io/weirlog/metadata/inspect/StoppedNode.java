@@ -1,5 +1,6 @@
 package io.weirlog.metadata.inspect;
 
+import io.weirlog.common.DirectoryLock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -25,19 +26,12 @@ final class StoppedNode {
         if (!Files.exists(lockFile)) {
             throw new MetadataFilesException("there are no metadata in " + folder);
         }
-        try (var channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
-            if (!locks(channel)) {
+        try (var lock = new DirectoryLock(lockFile)) {
+            if (!lock.tryAcquire()) {
                 throw new MetadataFilesException("a node is using " + metadata + ": stop it first");
             }
             return change.make(metadata);
         }
     }
 
-    private static boolean locks(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            return false;
-        }
-    }
 }

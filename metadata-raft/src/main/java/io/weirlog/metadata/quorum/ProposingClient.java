@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import io.weirlog.common.Backoff;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.Submission;
@@ -24,8 +25,7 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
     /// As many as Raft takes at once.
     static final int UNDER_WAY_MAX = 4096;
 
-    private static final long RETRY_MILLIS_MIN = 20;
-    private static final long RETRY_MILLIS_MAX = 160;
+    private static final Backoff BACKOFF = new Backoff(20, 160);
     private static final String CLOSED = "the metadata quorum is closed";
 
     private final Submitter submitter;
@@ -46,7 +46,7 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
         private boolean ended;
         private boolean underWay;
         private boolean uncertain;
-        private long pauseMillis = RETRY_MILLIS_MIN;
+        private int retries;
         private String trouble = "it is slow, or none of its members leads";
 
         Proposal(byte[] command) {
@@ -67,9 +67,7 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
 
         /// Before the next attempt; longer each time.
         synchronized long pauseMillis() {
-            long pause = pauseMillis;
-            pauseMillis = Math.min(RETRY_MILLIS_MAX, 2 * pause);
-            return pause;
+            return BACKOFF.millis(retries++);
         }
 
         /// No attempt begins after this.

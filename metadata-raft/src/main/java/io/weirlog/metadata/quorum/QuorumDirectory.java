@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import io.weirlog.common.DirectoryLock;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.QuorumConfig;
@@ -24,10 +25,10 @@ import java.util.Optional;
 /// ```
 final class QuorumDirectory implements AutoCloseable {
     private final QuorumConfig config;
-    private final FileChannel lock;
+    private final DirectoryLock lock;
     private Membership membership;
 
-    private QuorumDirectory(QuorumConfig config, FileChannel lock) {
+    private QuorumDirectory(QuorumConfig config, DirectoryLock lock) {
         this.config = config;
         this.lock = lock;
         this.membership = config.joins() ? Membership.JOINED : Membership.FORMED;
@@ -36,8 +37,11 @@ final class QuorumDirectory implements AutoCloseable {
     static QuorumDirectory open(QuorumConfig config) throws QuorumStartException {
         try {
             Files.createDirectories(config.directory());
-            var folder = new QuorumDirectory(config, lock(config.directory()));
-            try {
+            var folder = new QuorumDirectory(config, new DirectoryLock(config.directory().resolve("lock")));
+ try {
+ if (!folder.lock.tryAcquire()) {
+ throw folder.refused(Reason.FOLDER_IN_USE, "is in use by another process", "");
+}
                 folder.checkIdentity();
             } catch (IOException | QuorumStartException e) {
                 folder.close();
@@ -97,7 +101,7 @@ final class QuorumDirectory implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         lock.close();
     }
 
@@ -105,24 +109,6 @@ final class QuorumDirectory implements AutoCloseable {
         return config.directory().resolve("identity");
     }
 
-    private static FileChannel lock(Path directory) throws IOException, QuorumStartException {
-        var channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        boolean locked = false;
-        try {
-            locked = channel.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            locked = false;
-        } finally {
-            if (!locked) {
-                channel.close();
-            }
-        }
-        if (!locked) {
-            var message = "the metadata folder " + directory + " is in use by another process";
-            throw new QuorumStartException(Reason.FOLDER_IN_USE, message, null);
-        }
-        return channel;
-    }
 
     private void checkIdentity() throws IOException, QuorumStartException {
         if (!Files.exists(identityFile())) {

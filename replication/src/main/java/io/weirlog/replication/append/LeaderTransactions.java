@@ -1,5 +1,6 @@
 package io.weirlog.replication.append;
 
+import io.weirlog.common.Backoff;
 import io.weirlog.log.ProducerAdmission;
 import io.weirlog.log.SequenceCheckResult;
 import io.weirlog.record.RecordBatch;
@@ -34,8 +35,7 @@ import java.util.function.Consumer;
 public final class LeaderTransactions {
     private static final int HELD_MAX = 10_000;
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final Backoff BACKOFF = new Backoff(50, 1_000);
 
     private final ReplicationClock clock;
     private final Executor inRole;
@@ -63,7 +63,7 @@ public final class LeaderTransactions {
         boolean asking;
         /// When it is asked again, if nothing comes.
         long againNanos;
-        long pauseNanos = PAUSE_NANOS_MIN;
+        int retries;
         AppendRefusal.TransactionUnconfirmed unsure =
                 new AppendRefusal.TransactionUnconfirmed("the transaction's coordinator has not answered yet");
 
@@ -203,8 +203,7 @@ public final class LeaderTransactions {
         if (refusal.isPresent() && refusal.get() instanceof AppendRefusal.TransactionUnconfirmed unsure) {
             line.unsure = unsure;
             line.asking = false;
-            line.againNanos = clock.nanoTime() + line.pauseNanos;
-            line.pauseNanos = Math.min(PAUSE_NANOS_MAX, 2 * line.pauseNanos);
+            line.againNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BACKOFF.millis(line.retries++));
             return;
         }
         var batches = take(line);

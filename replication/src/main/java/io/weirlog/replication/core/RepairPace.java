@@ -1,17 +1,17 @@
 package io.weirlog.replication.core;
 
+import io.weirlog.common.Backoff;
+
 /// Decides when a replica's next round of repair may begin, and whether it verifies known damage again. Damage without
 /// a good copy may last for years, and must not keep a disk busy.
 public final class RepairPace {
-    private static final long PAUSE_MILLIS_MIN = 250;
-    private static final long PAUSE_MILLIS_MAX = 15_000;
+    private static final Backoff PAUSE = new Backoff(250, 15_000);
     /// Rounds that lead to no repair read about 32 MiB a second at most, on average.
     private static final int READ_BYTES_PER_MILLI = 32 << 10;
     /// Damage that has lasted long is verified again at about 1 MiB a second.
     private static final int KNOWN_BYTES_PER_MILLI = 1 << 10;
 
     private int attempt;
-    private long pauseMillis = PAUSE_MILLIS_MIN;
     private long pausesUntilMillis = Long.MIN_VALUE;
     private long damagedSinceMillis;
     private long trustsMarksUntilMillis = Long.MIN_VALUE;
@@ -51,8 +51,7 @@ public final class RepairPace {
                     nowMillis + Math.min(nowMillis - damagedSinceMillis, round.verifiedBytes() / KNOWN_BYTES_PER_MILLI);
         }
         attempt = round.isSound() ? 0 : attempt + 1;
-        pauseMillis = round.isSound() ? PAUSE_MILLIS_MIN : Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
         var readMillis = (round.verifiedBytes() + round.fetchedBytes()) / READ_BYTES_PER_MILLI;
-        pausesUntilMillis = nowMillis + (round.hasRepaired() ? 0 : Math.max(pauseMillis, readMillis));
+        pausesUntilMillis = nowMillis + (round.hasRepaired() ? 0 : Math.max(PAUSE.millis(attempt), readMillis));
     }
 }

@@ -107,8 +107,4 @@ public abstract class ForwardingStorage implements Storage {
         return storage.fileSystemSync(directory);
     }
 
-    @Override
-    public Optional<Closeable> lock(Path file) throws IOException {
-        return storage.lock(file);
-    }
 }

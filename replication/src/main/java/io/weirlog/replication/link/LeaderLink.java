@@ -1,5 +1,6 @@
 package io.weirlog.replication.link;
 
+import io.weirlog.common.Backoff;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.core.FollowerMessage;
@@ -68,10 +69,9 @@ public final class LeaderLink {
     }
 
     /// @param silenceMillisMax a stream that is silent for longer is given up
-    /// @param pauseMillisMin before the first new attempt
-    /// @param pauseMillisMax before any
-    public record Timing(long silenceMillisMax, long pauseMillisMin, long pauseMillisMax) {
-        public static final Timing DEFAULT = new Timing(3_000, 50, 1_000);
+    /// @param backoff before each new attempt
+    public record Timing(long silenceMillisMax, Backoff backoff) {
+        public static final Timing DEFAULT = new Timing(3_000, new Backoff(50, 1_000));
     }
 
     private sealed interface Step {
@@ -266,8 +266,7 @@ public final class LeaderLink {
         LOG.info("the stream to leader broker {} ended: {}", leader, why);
         connection = null;
         failures++;
-        var pause = Math.min(timing.pauseMillisMin() << Math.min(failures - 1, 16), timing.pauseMillisMax());
-        nextAttemptMillis = heardMillis + pause / 2 + random.get().nextLong(pause / 2 + 1);
+        nextAttemptMillis = heardMillis + timing.backoff().jitteredMillis(failures - 1, random.get());
         users.values().forEach(User::disconnected);
     }
 
@@ -310,7 +309,7 @@ public final class LeaderLink {
             giveBack(credit, 1);
             flush(credit);
             open.heard = false;
-            if (nowMillis - connectedMillis >= timing.pauseMillisMax()) {
+            if (nowMillis - connectedMillis >= timing.backoff().millisMax()) {
                 failures = 0;
             }
             heardMillis = nowMillis;

@@ -110,7 +110,7 @@ class LeaderLinkTest {
             pauseMillis = millisToNextStream(nowMillis);
             nowMillis += pauseMillis;
         }
-        assertTrue(pauseMillis >= LeaderLink.Timing.DEFAULT.pauseMillisMax() / 2, "after " + pauseMillis + " ms");
+        assertTrue(pauseMillis >= LeaderLink.Timing.DEFAULT.backoff().millisMax() / 2, "after " + pauseMillis + " ms");
         for (var i = 0; i < 10; i++) {
             streams.getLast().heartbeat();
             nowMillis += TICK_MILLIS;

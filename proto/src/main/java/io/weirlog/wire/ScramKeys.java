@@ -1,4 +1,4 @@
-package io.weirlog.client;
+package io.weirlog.wire;
 
 import io.weirlog.v1.PasswordMechanism;
 import java.nio.charset.StandardCharsets;
@@ -9,14 +9,20 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The functions of SCRAM (RFC 5802 section 3) for one mechanism.
-record ScramKeys(PasswordMechanism mechanism) {
+/// The functions of SCRAM (RFC 5802 section 3) for one mechanism, as clients and brokers use them.
+///
+/// @param keyBytes the size of the mechanism's hash: 32 or 64
+public record ScramKeys(int keyBytes) {
+    public static ScramKeys of(PasswordMechanism mechanism) {
+        return new ScramKeys(mechanism == PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_512 ? 64 : 32);
+    }
+
     private int bits() {
-        return mechanism == PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_512 ? 512 : 256;
+        return keyBytes * Byte.SIZE;
     }
 
     /// Takes some ten milliseconds.
-    byte[] salted(char[] password, byte[] salt, int iterations) {
+    public byte[] salted(char[] password, byte[] salt, int iterations) {
         var spec = new PBEKeySpec(password, salt, iterations, bits());
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits())
@@ -29,26 +35,30 @@ record ScramKeys(PasswordMechanism mechanism) {
         }
     }
 
-    byte[] clientKey(byte[] salted) {
+    public byte[] clientKey(byte[] salted) {
         return hmac(salted, "Client Key");
     }
 
-    byte[] serverKey(byte[] salted) {
+    public byte[] serverKey(byte[] salted) {
         return hmac(salted, "Server Key");
     }
 
-    byte[] hmac(byte[] key, String text) {
+    public byte[] hmac(byte[] key, String text) {
+        return hmac(key, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public byte[] hmac(byte[] key, byte[] text) {
         var algorithm = "HmacSHA" + bits();
         try {
             var mac = Mac.getInstance(algorithm);
             mac.init(new SecretKeySpec(key, algorithm));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+            return mac.doFinal(text);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java runtime has HMAC with SHA-2", e);
         }
     }
 
-    byte[] hash(byte[] bytes) {
+    public byte[] hash(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-" + bits()).digest(bytes);
         } catch (GeneralSecurityException e) {

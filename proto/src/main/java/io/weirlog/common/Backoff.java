@@ -1,0 +1,19 @@
+package io.weirlog.common;
+
+import java.util.random.RandomGenerator;
+
+/// A delay that doubles with each retry, up to a bound. It has no clock and no state: the caller counts the retries.
+public record Backoff(long firstMillis, long millisMax) {
+    /// Returns the delay after `retries` earlier delays: `firstMillis` for none.
+    public long millis(int retries) {
+        var doublings = Math.max(retries, 0);
+        var overflows = firstMillis > 0 && doublings >= Long.numberOfLeadingZeros(firstMillis);
+        return overflows ? millisMax : Math.min(millisMax, firstMillis << doublings);
+    }
+
+    /// Returns between half of [#millis] and all of it, so that callers which failed together do not retry together.
+    public long jitteredMillis(int retries, RandomGenerator random) {
+        var half = millis(retries) / 2;
+        return half + random.nextLong(half + 1);
+    }
+}
