@@ -121,7 +121,7 @@ final class BatchRetries {
         }
     }
 
-    /// Sent, the batch would end the stream, and take down what is on its way with it.
+    /// Sent, the batch would end the stream, and take down what is in flight with it.
     ///
     /// @param inWindow whether it was sent before, as to a broker that takes more
     void onTooLarge(PartitionLane lane, ProducerBatch batch, boolean inWindow, Problem problem) {
@@ -137,7 +137,7 @@ final class BatchRetries {
         }
     }
 
-    /// Fails what has taken too long. A batch on its way keeps its place in the window until its stream is done
+    /// Fails what has taken too long. A batch in flight keeps its place in the window until its stream is done
     /// with it.
     void failLate(Collection<PartitionLane> lanes, long nowNanos) {
         for (var lane : lanes) {
@@ -145,7 +145,7 @@ final class BatchRetries {
                 completions.failLate(batch, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
             }
             var sent = new ArrayList<>(lane.window().waiting());
-            sent.addAll(lane.window().onItsWay());
+            sent.addAll(lane.window().inFlight());
             for (var batch : sent) {
                 if (nowNanos - deadlineNanos(batch) >= 0) {
                     completions.endLate(lane.window().expired(batch));

@@ -164,21 +164,14 @@ final class ConsumeStream {
         return waiting;
     }
 
-    private final class Responses implements ClientResponseObserver<ConsumeRequest, Framed<ConsumeResponse>> {
-        private @Nullable ClientCallStreamObserver<ConsumeRequest> requests;
+    private final class Responses extends CallObserver<ConsumeRequest, Framed<ConsumeResponse>> {
 
         @Override
         public void beforeStart(ClientCallStreamObserver<ConsumeRequest> stream) {
-            requests = stream;
+            super.beforeStart(stream);
             stream.disableAutoRequestWithInitial(INBOUND_AHEAD);
         }
 
-        ClientCallStreamObserver<ConsumeRequest> requests() {
-            if (requests == null) {
-                throw new IllegalStateException("the stream is not open");
-            }
-            return requests;
-        }
 
         @Override
         public void onNext(Framed<ConsumeResponse> message) {

@@ -86,20 +86,9 @@ final class ImportStream {
     }
 
     /// On the network's threads.
-    private final class Responses implements ClientResponseObserver<Framed<ProduceRequest>, ProduceResponse> {
-        private @Nullable ClientCallStreamObserver<Framed<ProduceRequest>> requests;
+    private final class Responses extends CallObserver<Framed<ProduceRequest>, ProduceResponse> {
 
-        @Override
-        public void beforeStart(ClientCallStreamObserver<Framed<ProduceRequest>> stream) {
-            requests = stream;
-        }
 
-        ClientCallStreamObserver<Framed<ProduceRequest>> requests() {
-            if (requests == null) {
-                throw new IllegalStateException("the stream is not open");
-            }
-            return requests;
-        }
 
         @Override
         public void onNext(ProduceResponse response) {

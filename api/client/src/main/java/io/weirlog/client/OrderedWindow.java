@@ -9,43 +9,22 @@ import java.util.Optional;
 ///
 /// ```
 ///            sent                    refused
-///   new ─────────────▶ on its way ─────────────▶ refused ──┬─ resent ─▶ on its way
+///   new ─────────────▶ in flight ──────────────▶ refused ──┬─ resent ─▶ in flight
 ///                         │    │                           └─ a later one is, or may be, in the log: overtaken, done
 ///                appended ▼    ▼ notAppended
 ///                           done
 /// ```
 ///
-/// A refused batch goes again only when nothing after it is on its way, and new ones wait until none is refused.
-final class OrderedWindow<B> implements SendWindow<B> {
-    private final int sizeMax;
-    private final List<Entry<B>> entries = new ArrayList<>();
+/// A refused batch goes again only when nothing after it is in flight, and new ones wait until none is refused.
+final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B>> {
 
     OrderedWindow(int sizeMax) {
-        this.sizeMax = sizeMax;
+        super(sizeMax);
     }
 
-    @Override
-    public boolean isEmpty() {
-        return entries.isEmpty();
-    }
 
-    @Override
-    public boolean anyOnItsWay() {
-        return onItsWayCount() > 0;
-    }
 
-    private int onItsWayCount() {
-        var count = 0;
-        for (var entry : entries) {
-            count += entry.onItsWay ? 1 : 0;
-        }
-        return count;
-    }
 
-    @Override
-    public boolean mayTakeNew() {
-        return entries.size() < sizeMax && onItsWayCount() == entries.size();
-    }
 
     @Override
     public void sent(B batch) {
@@ -55,25 +34,9 @@ final class OrderedWindow<B> implements SendWindow<B> {
 
     @Override
     public Optional<B> nextToResend() {
-        var onItsWay = onItsWayCount();
-        if (onItsWay == entries.size() || onItsWay >= sizeMax) {
-            return Optional.empty();
-        }
-        var refused = Optional.<B>empty();
-        for (var entry : entries) {
-            if (!entry.onItsWay && refused.isEmpty()) {
-                refused = Optional.of(entry.batch);
-            } else if (entry.onItsWay && refused.isPresent()) {
-                return Optional.empty();
-            }
-        }
-        return refused;
+        return firstWaiting().map(entry -> entry.batch);
     }
 
-    @Override
-    public void resent(B batch) {
-        find(batch).onItsWay = true;
-    }
 
     @Override
     public Optional<ProducerNumbers> numbers(B batch) {
@@ -91,7 +54,7 @@ final class OrderedWindow<B> implements SendWindow<B> {
                 return overtaken;
             }
             entry.overtaken = true;
-            if (!entry.onItsWay) {
+            if (!entry.inFlight) {
                 iterator.remove();
                 overtaken.add(new Ended<>(entry.batch, Fate.OVERTAKEN));
             }
@@ -114,7 +77,7 @@ final class OrderedWindow<B> implements SendWindow<B> {
             entries.remove(entry);
             return List.of(new Ended<>(batch, entry.overtaken ? Fate.OVERTAKEN : Fate.NOT_APPENDED));
         }
-        entry.onItsWay = false;
+        entry.inFlight = false;
         return List.of();
     }
 
@@ -136,7 +99,7 @@ final class OrderedWindow<B> implements SendWindow<B> {
         entries.remove(place);
         for (var i = 0; i < parts.size(); i++) {
             var entry = new Entry<>(parts.get(i));
-            entry.onItsWay = false;
+            entry.inFlight = false;
             entries.add(place + i, entry);
         }
     }
@@ -146,15 +109,6 @@ final class OrderedWindow<B> implements SendWindow<B> {
         return rejected(batch);
     }
 
-    @Override
-    public List<Ended<B>> expired(B batch) {
-        var entry = find(batch);
-        if (!entry.onItsWay) {
-            return rejected(batch);
-        }
-        entry.expired = true;
-        return List.of(new Ended<>(batch, Fate.UNKNOWN));
-    }
 
     @Override
     public boolean needsProducer() {
@@ -176,47 +130,16 @@ final class OrderedWindow<B> implements SendWindow<B> {
         // Nobody is told by the numbers of these.
     }
 
-    @Override
-    public List<B> waiting() {
-        return batches(false);
-    }
 
-    @Override
-    public List<B> onItsWay() {
-        return batches(true);
-    }
 
-    private List<B> batches(boolean onItsWay) {
-        var batches = new ArrayList<B>(entries.size());
-        for (var entry : entries) {
-            if (entry.onItsWay == onItsWay) {
-                batches.add(entry.batch);
-            }
-        }
-        return batches;
-    }
 
-    private Entry<B> find(B batch) {
-        for (var entry : entries) {
-            if (entry.batch.equals(batch)) {
-                return entry;
-            }
-        }
-        throw missing();
-    }
 
-    private static IllegalStateException missing() {
-        return new IllegalStateException("the batch is not in the window");
-    }
 
-    private static final class Entry<B> {
-        private final B batch;
-        private boolean onItsWay = true;
+    static final class Entry<B> extends AbstractSendWindow.Entry<B> {
         private boolean overtaken;
-        private boolean expired;
 
         Entry(B batch) {
-            this.batch = batch;
+            super(batch);
         }
     }
 }

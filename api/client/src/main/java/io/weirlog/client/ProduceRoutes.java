@@ -70,7 +70,7 @@ final class ProduceRoutes {
         // first.
         if (lane.stream().isPresent()
                 && !lane.stream().get().equals(stream)
-                && lane.window().anyOnItsWay()) {
+                && lane.window().anyInFlight()) {
             return Optional.empty();
         }
         if (stream == null) {
@@ -100,7 +100,7 @@ final class ProduceRoutes {
                 .isPresent();
     }
 
-    /// Takes back what is late and on its way to a broker that leads the lane's partition no longer and is silent: it
+    /// Takes back what is late and in flight to a broker that leads the lane's partition no longer and is silent: it
     /// may hang, and never tell. One that is not silent tells what became of its appends, when it has come to them.
     /// What any broker answers is asked of others than a silent one from now on.
     List<ProducerBatch> takeOvertaken(PartitionLane lane, List<ProducerBatch> late, long silentSinceNanos) {

@@ -272,23 +272,16 @@ final class ProduceStream {
 
     /// Hands what arrives on the network's thread over to the sender's, and asks for more as that handles it: so what
     /// lies between is bounded.
-    private final class Responses implements ClientResponseObserver<Framed<ProduceRequest>, ProduceResponse> {
-        private @Nullable ClientCallStreamObserver<Framed<ProduceRequest>> requests;
+    private final class Responses extends CallObserver<Framed<ProduceRequest>, ProduceResponse> {
         /// The sender's: how many were handled since more were asked for.
         private int handled;
 
         @Override
         public void beforeStart(ClientCallStreamObserver<Framed<ProduceRequest>> stream) {
-            requests = stream;
+            super.beforeStart(stream);
             stream.disableAutoRequestWithInitial(INBOUND_AHEAD);
         }
 
-        ClientCallStreamObserver<Framed<ProduceRequest>> requests() {
-            if (requests == null) {
-                throw new IllegalStateException("the stream is not open");
-            }
-            return requests;
-        }
 
         @Override
         public void onNext(ProduceResponse response) {

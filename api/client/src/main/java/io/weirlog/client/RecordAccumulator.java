@@ -152,9 +152,6 @@ final class RecordAccumulator {
         }
     }
 
-    boolean isEmpty() {
-        return incomplete.isEmpty();
-    }
 
     /// Makes batches no larger than a broker takes.
     void limitBatchBytes(int bytesMax) {
@@ -162,9 +159,6 @@ final class RecordAccumulator {
         batchBytesMax = Math.min(options.batchBytes(), toldBytesMax);
     }
 
-    int batchBytesMax() {
-        return batchBytesMax;
-    }
 
     /// Takes no record and keeps no memory any more; returns all lanes, whose waiting batches the caller must fail.
     List<PartitionLane> end() {

@@ -7,10 +7,10 @@ import java.util.Optional;
 /// may be sent, and what becomes of a batch that was not acknowledged, so that the log never holds them in another
 /// order.
 ///
-/// What happens to a batch on its way is told by exactly one of [#appended], [#unknown], [#refused], [#rejected],
+/// What happens to a batch in flight is told by exactly one of [#appended], [#unknown], [#refused], [#rejected],
 /// [#outOfSequence] and [#split]. Each returns the batches that are done because of this, besides one that was
 /// appended.
-sealed interface SendWindow<B> permits OrderedWindow, SequencedWindow {
+sealed interface SendWindow<B> permits AbstractSendWindow {
     /// How a batch ends that is not acknowledged.
     enum Fate {
         NOT_APPENDED,
@@ -24,7 +24,7 @@ sealed interface SendWindow<B> permits OrderedWindow, SequencedWindow {
 
     boolean isEmpty();
 
-    boolean anyOnItsWay();
+    boolean anyInFlight();
 
     boolean mayTakeNew();
 
@@ -61,7 +61,7 @@ sealed interface SendWindow<B> permits OrderedWindow, SequencedWindow {
     /// The batch was not appended, because those before it in its producer's sequence are missing.
     List<Ended<B>> outOfSequence(B batch);
 
-    /// The time for the batch is over. One on its way keeps its place until it is told what became of it.
+    /// The time for the batch is over. One in flight keeps its place until it is told what became of it.
     List<Ended<B>> expired(B batch);
 
     /// Whether nothing can be sent before [#begin].
@@ -79,5 +79,5 @@ sealed interface SendWindow<B> permits OrderedWindow, SequencedWindow {
     /// The batches that wait to be sent again, in order.
     List<B> waiting();
 
-    List<B> onItsWay();
+    List<B> inFlight();
 }

@@ -103,7 +103,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
     void begin(ProducerIdentity identity) {
         for (var lane : accumulator.lanes()) {
             failWaiting(lane, Completions.transactionOver());
-            for (var batch : lane.window().onItsWay()) {
+            for (var batch : lane.window().inFlight()) {
                 completions.end(lane.window().expired(batch), Completions.transactionOver());
             }
             lane.window().renounce();
@@ -348,7 +348,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
     private void lookForLeaders(long nowNanos) {
         var isTimeToAsk = nowNanos - askedNanos >= ASK_PAUSE_NANOS;
         for (var lane : active) {
-            var late = sentBefore(nowNanos - SUSPECT_NANOS, lane.window().onItsWay());
+            var late = sentBefore(nowNanos - SUSPECT_NANOS, lane.window().inFlight());
             if (isTimeToAsk && !(late.isEmpty() && lane.window().waiting().isEmpty())) {
                 askedNanos = nowNanos;
                 refresh.want(lane.partition().topic());
@@ -393,7 +393,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
             lane.end().forEach(batch -> completions.failNotAppended(batch, problem));
             failWaiting(lane, problem);
             lane.window()
-                    .onItsWay()
+                    .inFlight()
                     .forEach(batch -> completions.fail(batch, problem, AppendOutcome.APPEND_OUTCOME_UNKNOWN));
         }
         // None, unless the sender has failed between two steps.

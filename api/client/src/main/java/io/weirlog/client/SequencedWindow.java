@@ -11,23 +11,21 @@ import java.util.function.ToIntFunction;
 ///
 /// ```
 ///            sent                 refused, unknown, out of sequence
-///   new ─────────────▶ on its way ──────────────────────────────────▶ waiting ─── resent ─▶ on its way
+///   new ─────────────▶ in flight ───────────────────────────────────▶ waiting ─── resent ─▶ in flight
 ///                         │    │                                         │
 ///                appended ▼    ▼ rejected, or told after its time        ▼ expired
 ///                           done ◀───────────────────────────────────────┘
 /// ```
 ///
-/// A batch that waits goes again when nothing after it is on its way, and new ones wait until none does.
+/// A batch that waits goes again when nothing after it is in flight, and new ones wait until none does.
 ///
 /// A batch that is given up, and surely is not in the log, leaves a gap: what was numbered after it is stranded, since
 /// no leader will take it. So is the first of all that wait if the leader misses what was before it: that was lost, or
 /// given up while nobody knew. As soon as nothing else is left, the stranded batches are numbered anew in the
 /// producer's next epoch (KIP-360), in which nothing that is still under way somewhere can be appended. Those of which
 /// an answer is missing cannot go along: they may be in the log under their old number.
-final class SequencedWindow<B> implements SendWindow<B> {
-    private final int sizeMax;
+final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Entry<B>> {
     private final ToIntFunction<B> recordCount;
-    private final List<Entry<B>> entries = new ArrayList<>();
     private Optional<ProducerIdentity> producer = Optional.empty();
     private int nextSequence;
     /// What comes next has a gap before it. Stranded are some of the entries at the end, or none.
@@ -37,35 +35,19 @@ final class SequencedWindow<B> implements SendWindow<B> {
 
     /// @param recordCount of a batch
     SequencedWindow(int sizeMax, ToIntFunction<B> recordCount) {
-        this.sizeMax = sizeMax;
+        super(sizeMax);
         this.recordCount = recordCount;
     }
 
-    @Override
-    public boolean isEmpty() {
-        return entries.isEmpty();
-    }
 
-    @Override
-    public boolean anyOnItsWay() {
-        return onItsWayCount() > 0;
-    }
 
-    private int onItsWayCount() {
-        var count = 0;
-        for (var entry : entries) {
-            count += entry.onItsWay ? 1 : 0;
-        }
-        return count;
-    }
 
     @Override
     public boolean mayTakeNew() {
         return producer.isPresent()
                 && !gap
                 && !renounced
-                && entries.size() < sizeMax
-                && onItsWayCount() == entries.size();
+                && super.mayTakeNew();
     }
 
     @Override
@@ -83,26 +65,9 @@ final class SequencedWindow<B> implements SendWindow<B> {
 
     @Override
     public Optional<B> nextToResend() {
-        var onItsWay = onItsWayCount();
-        if (onItsWay == entries.size() || onItsWay >= sizeMax) {
-            // There may be more than that after a split, and a leader remembers no more.
-            return Optional.empty();
-        }
-        var waiting = Optional.<Entry<B>>empty();
-        for (var entry : entries) {
-            if (!entry.onItsWay && waiting.isEmpty()) {
-                waiting = Optional.of(entry);
-            } else if (entry.onItsWay && waiting.isPresent()) {
-                return Optional.empty();
-            }
-        }
-        return waiting.filter(entry -> !entry.stranded).map(entry -> entry.batch);
+        return firstWaiting().filter(entry -> !entry.stranded).map(entry -> entry.batch);
     }
 
-    @Override
-    public void resent(B batch) {
-        find(batch).onItsWay = true;
-    }
 
     @Override
     public Optional<ProducerNumbers> numbers(B batch) {
@@ -128,7 +93,7 @@ final class SequencedWindow<B> implements SendWindow<B> {
     }
 
     private List<Ended<B>> waits(Entry<B> entry) {
-        entry.onItsWay = false;
+        entry.inFlight = false;
         return entry.expired ? giveUp(entry) : List.of();
     }
 
@@ -152,7 +117,7 @@ final class SequencedWindow<B> implements SendWindow<B> {
         var sequence = whole.sequence;
         for (var i = 0; i < parts.size(); i++) {
             var entry = new Entry<>(parts.get(i), recordCount.applyAsInt(parts.get(i)));
-            entry.onItsWay = false;
+            entry.inFlight = false;
             entry.stranded = whole.stranded;
             entry.sequence = sequence;
             sequence = entry.nextSequence();
@@ -170,15 +135,6 @@ final class SequencedWindow<B> implements SendWindow<B> {
         return waits(entry);
     }
 
-    @Override
-    public List<Ended<B>> expired(B batch) {
-        var entry = find(batch);
-        if (!entry.onItsWay) {
-            return giveUp(entry);
-        }
-        entry.expired = true;
-        return List.of(new Ended<>(batch, Fate.UNKNOWN));
-    }
 
     private List<Ended<B>> giveUp(Entry<B> entry) {
         if (!entry.uncertain) {
@@ -206,7 +162,7 @@ final class SequencedWindow<B> implements SendWindow<B> {
     public boolean needsProducer() {
         return producer.isEmpty()
                 || (renounced && entries.isEmpty())
-                || (gap && !anyOnItsWay() && (entries.isEmpty() || entries.get(0).stranded));
+                || (gap && !anyInFlight() && (entries.isEmpty() || entries.get(0).stranded));
     }
 
     @Override
@@ -241,48 +197,19 @@ final class SequencedWindow<B> implements SendWindow<B> {
         return ended;
     }
 
-    @Override
-    public List<B> waiting() {
-        return batches(false);
-    }
 
-    @Override
-    public List<B> onItsWay() {
-        return batches(true);
-    }
 
-    private List<B> batches(boolean onItsWay) {
-        var batches = new ArrayList<B>(entries.size());
-        for (var entry : entries) {
-            if (entry.onItsWay == onItsWay) {
-                batches.add(entry.batch);
-            }
-        }
-        return batches;
-    }
 
-    private Entry<B> find(B batch) {
-        for (var entry : entries) {
-            if (entry.batch.equals(batch)) {
-                return entry;
-            }
-        }
-        throw new IllegalStateException("the batch is not in the window");
-    }
 
-    private static final class Entry<B> {
-        private final B batch;
+    static final class Entry<B> extends AbstractSendWindow.Entry<B> {
         private final int records;
         private int sequence;
-        private boolean onItsWay = true;
         /// An attempt had no certain end: a copy may be in the log, or get there.
         private boolean uncertain;
-        /// Its records were told that their time is over.
-        private boolean expired;
         private boolean stranded;
 
         Entry(B batch, int records) {
-            this.batch = batch;
+            super(batch);
             this.records = records;
         }
 

@@ -53,9 +53,6 @@ final class TopicMetadata {
         return name;
     }
 
-    TopicId id() {
-        return id;
-    }
 
     /// The same as requests carry it.
     ByteString idBytes() {

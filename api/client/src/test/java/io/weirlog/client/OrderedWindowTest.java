@@ -85,9 +85,9 @@ class OrderedWindowTest {
     void aBatchOfUnknownOutcomeHoldsUpNothing() {
         var window = new OrderedWindow<String>(1);
         window.sent("a");
-        assertTrue(window.anyOnItsWay());
+        assertTrue(window.anyInFlight());
         assertEquals(List.of(new Ended<>("a", Fate.UNKNOWN)), window.unknown("a"));
-        assertFalse(window.anyOnItsWay());
+        assertFalse(window.anyInFlight());
         assertTrue(window.mayTakeNew());
     }
 

@@ -95,11 +95,11 @@ class ProducerBoundsTest extends FailingBroker {
     void closingInAHurryFailsTheRestAndSaysHow() {
         broker.react(new Reaction.Hold(new Reaction.Accept()));
         var producer = client.producer(eager().build());
-        var onItsWay = producer.send("t", "a");
-        Await.until("the first is on its way", () -> broker.heldCount() == 1);
+        var inFlight = producer.send("t", "a");
+        Await.until("the first is in flight", () -> broker.heldCount() == 1);
         var waiting = producer.send("t", "b");
         producer.close(Duration.ofMillis(50));
-        assertEquals(UNKNOWN, ProducerTest.failure(onItsWay).outcome());
+        assertEquals(UNKNOWN, ProducerTest.failure(inFlight).outcome());
         assertEquals(NOT_APPENDED, ProducerTest.failure(waiting).outcome());
     }
 
@@ -109,7 +109,7 @@ class ProducerBoundsTest extends FailingBroker {
         broker.react(new Reaction.Hold(new Reaction.Accept()));
         var producer = client.producer(eager().build());
         var sent = producer.send("t", "a");
-        Await.until("it is on its way", () -> broker.heldCount() == 1);
+        Await.until("it is in flight", () -> broker.heldCount() == 1);
         new Thread(producer::close).start();
         Await.until("it is being closed", () -> {
             try {

@@ -61,7 +61,7 @@ class ProducerRetryTest extends FailingBroker {
         broker.react(new Reaction.Hold(new Reaction.AppendAndBreak()));
         try (var producer = client.producer(eager().build())) {
             var first = producer.send("t", "a");
-            Await.until("the first is on its way", () -> broker.heldCount() == 1);
+            Await.until("the first is in flight", () -> broker.heldCount() == 1);
             var second = producer.send("t", "b");
             broker.release();
             assertEquals(UNKNOWN, ProducerTest.failure(first).outcome());
@@ -141,7 +141,7 @@ class ProducerRetryTest extends FailingBroker {
         }
     }
 
-    /// The third attempt would still be on its way when the time is over.
+    /// The third attempt would still be in flight when the time is over.
     @Test
     void whatIsRefusedSlowlyIsNotTriedWithoutTime() {
         broker.check(records -> {
@@ -161,7 +161,7 @@ class ProducerRetryTest extends FailingBroker {
         var options = eager().deliveryTimeout(Duration.ofMillis(300)).build();
         try (var producer = client.producer(options)) {
             var unused = producer.send("t", "a");
-            Await.until("the first is on its way", () -> broker.appendsSeen() == 1);
+            Await.until("the first is in flight", () -> broker.appendsSeen() == 1);
             assertEquals(
                     NOT_APPENDED, ProducerTest.failure(producer.send("t", "b")).outcome());
             producer.close(Duration.ZERO);

@@ -64,7 +64,7 @@ class SequencedWindowTest {
         window.sent("a");
         window.sent("b");
         assertEquals(List.of(), window.unknown("a"));
-        assertEquals(Optional.empty(), window.nextToResend(), "b is on its way");
+        assertEquals(Optional.empty(), window.nextToResend(), "b is in flight");
         assertEquals(List.of(), window.unknown("b"));
         assertEquals(Optional.of("a"), window.nextToResend());
         window.resent("a");
@@ -106,7 +106,7 @@ class SequencedWindowTest {
         assertEquals(List.of(new Ended<>("a", Fate.NOT_APPENDED)), window.rejected("a"));
         assertFalse(window.mayTakeNew());
         window.outOfSequence("bb");
-        assertFalse(window.needsProducer(), "c is on its way");
+        assertFalse(window.needsProducer(), "c is in flight");
         window.outOfSequence("c");
         assertEquals(Optional.empty(), window.nextToResend());
         assertTrue(window.needsProducer());
@@ -158,7 +158,7 @@ class SequencedWindowTest {
         begin();
         window.sent("a");
         assertEquals(List.of(new Ended<>("a", Fate.UNKNOWN)), window.expired("a"));
-        assertTrue(window.anyOnItsWay());
+        assertTrue(window.anyInFlight());
         window.appended("a");
         assertTrue(window.isEmpty());
         window.sent("b");
@@ -190,7 +190,7 @@ class SequencedWindowTest {
         assertEquals(List.of(), window.appended("a"));
         assertTrue(window.maySplit("bbb"));
         window.split("bbb", List.of("b", "bb"));
-        assertEquals(Optional.empty(), window.nextToResend(), "c is on its way");
+        assertEquals(Optional.empty(), window.nextToResend(), "c is in flight");
         assertEquals(List.of(), window.refused("c"));
         assertEquals(List.of("b", "bb", "c"), window.waiting());
         assertEquals(1, sequence("b"));
@@ -312,9 +312,9 @@ class SequencedWindowTest {
                 case 0, 1 -> breakStream();
                 case 2, 3, 4 -> arriveLate();
                 case 5 -> window.waiting().stream().findFirst().ifPresent(batch -> end(window.expired(batch)));
-                case 6 -> window.onItsWay().stream().findFirst().ifPresent(batch -> end(window.expired(batch)));
+                case 6 -> window.inFlight().stream().findFirst().ifPresent(batch -> end(window.expired(batch)));
                 case 7 -> {
-                    // Leaders remember for longer than any batch is on its way.
+                    // Leaders remember for longer than any batch is in flight.
                     if (lost.isEmpty() && window.isEmpty()) {
                         leader.forget();
                     }
