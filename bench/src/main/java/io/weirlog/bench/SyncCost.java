@@ -1,5 +1,7 @@
 package io.weirlog.bench;
 
+import io.weirlog.replication.directory.DiskSpace;
+import java.util.OptionalLong;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
@@ -105,7 +107,7 @@ public final class SyncCost implements Callable<Integer> {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(20),
-                CleanerConfig.DEFAULTS);
+                CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN);
         try (var partitions = new ReplicaManager(
                 SELF, new FileStorage(), config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE)) {
             var ids = host(partitions, count);

@@ -27,10 +27,6 @@ public final class BatchValidator {
 
     private BatchValidator() {}
 
-    /// As below, whatever times the records have.
-    public static BatchCheckResult validate(ByteBuffer batch, BatchLimits limits) {
-        return validate(batch, limits, TimestampBounds.NONE);
-    }
 
     /// @param batch its remaining bytes are exactly one batch; its position stays
     public static BatchCheckResult validate(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {

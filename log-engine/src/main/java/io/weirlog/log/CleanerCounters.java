@@ -9,7 +9,6 @@ final class CleanerCounters {
     private long recordsRead;
     private long recordsKept;
     private long cleaningMillis;
-    private long lastCleaningMillis;
 
     void cleaned(CleaningResult.Cleaned outcome, long tookMillis) {
         cleanings++;
@@ -18,7 +17,6 @@ final class CleanerCounters {
         recordsRead += outcome.recordsRead();
         recordsKept += outcome.recordsKept();
         cleaningMillis += tookMillis;
-        lastCleaningMillis = tookMillis;
     }
 
     void failed() {
@@ -34,7 +32,6 @@ final class CleanerCounters {
                 recordsRead,
                 recordsKept,
                 cleaningMillis,
-                lastCleaningMillis,
                 running,
                 uncleanableLogs,
                 dirtyRatioMax);

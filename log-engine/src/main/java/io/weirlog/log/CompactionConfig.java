@@ -15,19 +15,7 @@ public record CompactionConfig(double dirtyRatioMin, long lagMillisMin, long lag
             TopicDefaults.MAX_COMPACTION_LAG_MS,
             TopicDefaults.DELETE_RETENTION_MS);
 
-    public CompactionConfig withDirtyRatioMin(double value) {
-        return new CompactionConfig(value, lagMillisMin, lagMillisMax, deleteRetentionMillis);
-    }
 
-    public CompactionConfig withLagMillisMin(long value) {
-        return new CompactionConfig(dirtyRatioMin, value, lagMillisMax, deleteRetentionMillis);
-    }
 
-    public CompactionConfig withLagMillisMax(long value) {
-        return new CompactionConfig(dirtyRatioMin, lagMillisMin, value, deleteRetentionMillis);
-    }
 
-    public CompactionConfig withDeleteRetentionMillis(long value) {
-        return new CompactionConfig(dirtyRatioMin, lagMillisMin, lagMillisMax, value);
-    }
 }

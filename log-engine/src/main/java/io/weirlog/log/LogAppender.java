@@ -87,18 +87,16 @@ final class LogAppender {
         }
     }
 
-    WrittenBatches append(List<ByteBuffer> batches, LeaderEpoch epoch, long nowMillis) throws IOException {
+    void append(List<ByteBuffer> batches, LeaderEpoch epoch, long nowMillis) throws IOException {
         state.checkWritable();
         var latest = state.view().epochs().latest();
         Invariant.check(
                 latest.isPresent() && latest.get().equals(epoch), "R4: append in epoch %s, begun is %s", epoch, latest);
         var logAppendTime = context.config().stampsAppendTime();
-        var baseOffsets = new long[batches.size()];
         try {
             syncer.beforeWrite();
             startGroup();
-            for (var i = 0; i < baseOffsets.length; i++) {
-                var batch = batches.get(i);
+            for (var batch : batches) {
                 var header = RecordBatch.of(batch);
                 if (header.hasProducer() && !header.isControl()) {
                     producers.requireAccepted(header);
@@ -106,9 +104,9 @@ final class LogAppender {
                 var maxTimestamp = logAppendTime ? nowMillis : header.maxTimestamp();
                 rollIfNeeded(batch.remaining(), pendingEndOffset + header.lastOffsetDelta(), maxTimestamp);
                 openForMarker(header);
-                baseOffsets[i] = pendingEndOffset;
-                var at = addPending(batch, pendingEndOffset + header.lastOffsetDelta() + 1);
-                RecordBatch.stampBaseOffset(pending.staging(), at, baseOffsets[i]);
+                var baseOffset = pendingEndOffset;
+var at = addPending(batch, baseOffset + header.lastOffsetDelta() + 1);
+                RecordBatch.stampBaseOffset(pending.staging(), at, baseOffset);
                 RecordBatch.stampLeaderEpoch(pending.staging(), at, epoch.value());
                 if (logAppendTime) {
                     HeaderStamp.logAppendTime(pending.staging(), at, batch, nowMillis);
@@ -128,7 +126,6 @@ final class LogAppender {
         } finally {
             pending.clear();
         }
-        return new WrittenBatches(baseOffsets, new Offset(state.view().logEndOffset()));
     }
 
     /// Appends batches as a leader has stamped them; its epochs become this log's before their first record is

@@ -96,9 +96,6 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    public PartitionIdentity identity() {
-        return context.identity();
-    }
 
     public LogConfig config() {
         return context.config();
@@ -140,8 +137,8 @@ public final class PartitionLog implements AutoCloseable {
     /// @param batches each one valid batch ([BatchValidator]), with nothing behind it; those of producers as
     ///     [#admission] has accepted them
     /// @param epoch the one that [#beginEpoch] was last called with
-    public WrittenBatches append(List<ByteBuffer> batches, LeaderEpoch epoch, long nowMillis) throws IOException {
-        return appender.append(batches, epoch, nowMillis);
+    public void append(List<ByteBuffer> batches, LeaderEpoch epoch, long nowMillis) throws IOException {
+        appender.append(batches, epoch, nowMillis);
     }
 
     /// Judges the batches of the next append, markers among them: those that it accepts, and no others, are to be given
@@ -442,10 +439,6 @@ public final class PartitionLog implements AutoCloseable {
         return reader.abortedTransactions(from.value(), to.value());
     }
 
-    /// Where the records of an epoch begin; empty if the log does not know of it.
-    public Optional<Offset> startOffsetOfEpoch(LeaderEpoch epoch) {
-        return state.view().epochs().startOf(epoch);
-    }
 
     /// The epoch in which the record at an offset was written; empty if that is before the first known one.
     public Optional<LeaderEpoch> epochAt(Offset offset) {

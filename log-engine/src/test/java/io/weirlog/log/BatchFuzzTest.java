@@ -244,7 +244,7 @@ class BatchFuzzTest {
         RecordBatch.stampCrc(batch, 0);
         var limits = new BatchLimits(8 << 20, LIMITS.decompressedBytesMax(), false);
         assertBounded(compression.configValue(), batch, bytes -> {
-            var verdict = assertInstanceOf(Invalid.class, BatchValidator.validate(bytes, limits));
+            var verdict = assertInstanceOf(Invalid.class, BatchValidator.validate(bytes, limits, TimestampBounds.NONE));
             assertEquals(Reason.DECOMPRESSED_TOO_LARGE, verdict.reason(), verdict.message());
         });
     }

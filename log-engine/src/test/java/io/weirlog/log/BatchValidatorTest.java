@@ -30,11 +30,11 @@ class BatchValidatorTest {
     void aGoodBatchIsValid(Compression compression) {
         var batch = TestLogs.batch(compression, TestLogs.NOW, 5, 100, new Random(1));
         var expected = new Valid(5, TestLogs.NOW + 4);
-        assertEquals(expected, BatchValidator.validate(batch, LIMITS));
-        assertEquals(expected, BatchValidator.validate(batch.asReadOnlyBuffer(), LIMITS));
+        assertEquals(expected, BatchValidator.validate(batch, LIMITS, TimestampBounds.NONE));
+        assertEquals(expected, BatchValidator.validate(batch.asReadOnlyBuffer(), LIMITS, TimestampBounds.NONE));
         var direct =
                 ByteBuffer.allocateDirect(batch.remaining() + 7).position(7).put(batch.duplicate());
-        assertEquals(expected, BatchValidator.validate(direct.position(7), LIMITS));
+        assertEquals(expected, BatchValidator.validate(direct.position(7), LIMITS, TimestampBounds.NONE));
         assertEquals(0, batch.position());
     }
 
@@ -107,7 +107,7 @@ class BatchValidatorTest {
         // Packed it is small, but it holds a record above the limit.
         var builder = new RecordBatchBuilder(Compression.ZSTD, 0);
         builder.append(TestLogs.NOW, null, new byte[10_001], List.of());
-        assertEquals(new Valid(1, TestLogs.NOW), BatchValidator.validate(builder.build(), LIMITS));
+        assertEquals(new Valid(1, TestLogs.NOW), BatchValidator.validate(builder.build(), LIMITS, TimestampBounds.NONE));
     }
 
     @ParameterizedTest
@@ -173,7 +173,7 @@ class BatchValidatorTest {
         for (var stated : new long[] {BatchFormat.NO_TIMESTAMP, latest + 1, 0}) {
             assertEquals(
                     new Valid(3, latest),
-                    BatchValidator.validate(changed(b -> b.putLong(BatchFormat.MAX_TIMESTAMP_AT, stated)), LIMITS));
+                    BatchValidator.validate(changed(b -> b.putLong(BatchFormat.MAX_TIMESTAMP_AT, stated)), LIMITS, TimestampBounds.NONE));
         }
         assertRefused(Reason.WRONG_PRODUCER, changed(b -> b.putLong(BatchFormat.PRODUCER_ID_AT, 5)));
         assertRefused(Reason.WRONG_PRODUCER, changed(b -> b.putLong(BatchFormat.PRODUCER_ID_AT, -2)));
@@ -181,7 +181,7 @@ class BatchValidatorTest {
         builder.append(BatchFormat.NO_TIMESTAMP, new byte[0], null, List.of());
         builder.producer(5, (short) 0, 0);
         builder.transactional();
-        assertEquals(new Valid(1, BatchFormat.NO_TIMESTAMP), BatchValidator.validate(builder.build(), LIMITS));
+        assertEquals(new Valid(1, BatchFormat.NO_TIMESTAMP), BatchValidator.validate(builder.build(), LIMITS, TimestampBounds.NONE));
     }
 
     private static ByteBuffer batch() {
@@ -206,7 +206,7 @@ class BatchValidatorTest {
     }
 
     private static void assertRefused(Reason reason, ByteBuffer batch) {
-        var verdict = assertInstanceOf(Invalid.class, BatchValidator.validate(batch, LIMITS));
+        var verdict = assertInstanceOf(Invalid.class, BatchValidator.validate(batch, LIMITS, TimestampBounds.NONE));
         assertEquals(reason, verdict.reason(), verdict.message());
         assertFalse(verdict.message().isBlank());
     }
@@ -214,14 +214,14 @@ class BatchValidatorTest {
     @Test
     void aCompactedTopicWantsKeys() {
         var limits = new BatchLimits(10_000, 100_000, true);
-        assertInstanceOf(BatchCheckResult.Valid.class, BatchValidator.validate(TestLogs.batch(3, 10), limits));
+        assertInstanceOf(BatchCheckResult.Valid.class, BatchValidator.validate(TestLogs.batch(3, 10), limits, TimestampBounds.NONE));
         var builder = new RecordBatchBuilder(Compression.NONE, 100);
         builder.append(TestLogs.NOW, new byte[1], null, List.of());
         builder.append(TestLogs.NOW, (byte[]) null, new byte[1], List.of());
         builder.append(TestLogs.NOW, new byte[1], null, List.of());
         builder.append(TestLogs.NOW, (byte[]) null, new byte[1], List.of());
         var batch = builder.build();
-        var verdict = assertInstanceOf(BatchCheckResult.Invalid.class, BatchValidator.validate(batch, limits));
+        var verdict = assertInstanceOf(BatchCheckResult.Invalid.class, BatchValidator.validate(batch, limits, TimestampBounds.NONE));
         assertEquals(BatchCheckResult.Reason.KEY_MISSING, verdict.reason());
         assertEquals(
                 List.of(1, 3),
@@ -229,7 +229,7 @@ class BatchValidatorTest {
                         .map(BatchCheckResult.WrongRecord::index)
                         .toList());
         assertEquals(verdict.message(), verdict.records().getFirst().message());
-        assertInstanceOf(BatchCheckResult.Valid.class, BatchValidator.validate(batch, LIMITS));
+        assertInstanceOf(BatchCheckResult.Valid.class, BatchValidator.validate(batch, LIMITS, TimestampBounds.NONE));
     }
 
     @Test
@@ -237,7 +237,7 @@ class BatchValidatorTest {
         var ancient = changed(b -> b.putLong(BatchFormat.BASE_TIMESTAMP_AT, -86_400_000));
 
         for (var limits : List.of(LIMITS, LogConfig.defaults().importLimits())) {
-            assertEquals(new Valid(3, BatchFormat.NO_TIMESTAMP), BatchValidator.validate(ancient, limits));
+            assertEquals(new Valid(3, BatchFormat.NO_TIMESTAMP), BatchValidator.validate(ancient, limits, TimestampBounds.NONE));
         }
         var bounded = LogConfig.builder().timestampBeforeMaxMillis(1000).build();
         assertBounded(false, bounded, Long.MIN_VALUE, TestLogs.NOW);

@@ -93,9 +93,10 @@ class KafkaOracleTest {
                 assertEquals(
                         new BatchCheckResult.Valid(
                                 expected.size(), RecordBatch.of(batch).maxTimestamp()),
-                        BatchValidator.validate(batch, log.config().batchLimits()),
+                        BatchValidator.validate(batch, log.config().batchLimits(), TimestampBounds.NONE),
                         "seed " + seed);
-                var base = log.append(List.of(batch), TestLogs.EPOCH, 0).baseOffset(0);
+                var base = log.logEndOffset();
+log.append(List.of(batch), TestLogs.EPOCH, 0);
                 var end = log.logEndOffset();
                 var actual = TestLogs.readAll(log, base, 1 << 20, end);
                 var shifted = expected.stream()

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.TopicDefaults;
 import io.weirlog.common.Offset;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LatestTimeTest {
     private static final LogConfig CONFIG = LogConfig.builder()
             .compacted(true)
-            .compaction(CompactionConfig.DEFAULTS.withDirtyRatioMin(0))
+            .compaction(new CompactionConfig(0, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS))
             .build();
 
     /// Done once, before a read of a file.

@@ -167,10 +167,8 @@ class PartitionLogModelTest {
                 base += records.size();
                 buffers.add(random.nextBoolean() ? batch : batch.asReadOnlyBuffer());
             }
-            var result = log.append(buffers, epoch, clock);
-            for (var i = 0; i < added.size(); i++) {
-                assertEquals(added.get(i).baseOffset(), result.baseOffset(i).value());
-            }
+            log.append(buffers, epoch, clock);
+assertEquals(base, log.logEndOffset().value());
             model.addAll(added);
         }
 

@@ -72,11 +72,9 @@ class PartitionLogTest {
         try (var log = PartitionLog.open(storage, directory, TestLogs.IDENTITY, LogConfig.defaults())) {
             log.beginEpoch(TestLogs.EPOCH);
             var batches = Collections.nCopies(100, TestLogs.batch(2, 20));
-            var result = log.append(batches, TestLogs.EPOCH, 0);
-            assertEquals(1, storage.writes.get());
-            assertEquals(100, result.batchCount());
-            assertEquals(new Offset(198), result.baseOffset(99));
-            assertEquals(new Offset(200), result.logEndOffset());
+            log.append(batches, TestLogs.EPOCH, 0);
+assertEquals(1, storage.writes.get());
+assertEquals(new Offset(200), log.logEndOffset());
         }
     }
 

@@ -130,8 +130,8 @@ class TruncationTest {
                 }
                 log.truncateFullyAndStartAt(new Offset(start));
                 log.beginEpoch(new LeaderEpoch(3));
-                var result = log.append(List.of(TestLogs.batch(2, 5)), new LeaderEpoch(3), 0);
-                assertEquals(new Offset(start), result.baseOffset(0));
+                log.append(List.of(TestLogs.batch(2, 5)), new LeaderEpoch(3), 0);
+assertEquals(new Offset(start + 2), log.logEndOffset());
             }
             TestLogs.deleteDirectory(place);
         }

@@ -42,9 +42,6 @@ final class GrowingBytes extends OutputStream {
         size += bytes;
     }
 
-    void clear() {
-        size = 0;
-    }
 
     /// Makes room for `bytes` more after [#size].
     ///

@@ -83,9 +83,6 @@ public final class TlsKeys {
         }
     }
 
-    public TlsFiles files() {
-        return files;
-    }
 
     public TlsMaterial current() {
         return current;

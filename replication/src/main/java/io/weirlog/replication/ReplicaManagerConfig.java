@@ -39,46 +39,5 @@ public record ReplicaManagerConfig(
         dataDirectories = List.copyOf(dataDirectories);
     }
 
-    /// Without a throttle, on disks that nobody looks after.
-    public ReplicaManagerConfig(
-            List<DataDirectory> dataDirectories,
-            int shards,
-            int shardInboxAppendsMax,
-            SyncConfig sync,
-            int recoveryThreads,
-            Duration retentionInterval,
-            Duration watermarkCheckpointInterval,
-            Duration replicaLagMax,
-            Duration closeGrace,
-            CleanerConfig cleaner) {
-        this(
-                dataDirectories,
-                shards,
-                shardInboxAppendsMax,
-                sync,
-                recoveryThreads,
-                retentionInterval,
-                watermarkCheckpointInterval,
-                replicaLagMax,
-                closeGrace,
-                cleaner,
-                OptionalLong.empty(),
-                DiskSpace.UNKNOWN);
-    }
 
-    public ReplicaManagerConfig withRoom(DiskSpace newRoom) {
-        return new ReplicaManagerConfig(
-                dataDirectories,
-                shards,
-                shardInboxAppendsMax,
-                sync,
-                recoveryThreads,
-                retentionInterval,
-                watermarkCheckpointInterval,
-                replicaLagMax,
-                closeGrace,
-                cleaner,
-                reassignmentBytesPerSecond,
-                newRoom);
-    }
 }

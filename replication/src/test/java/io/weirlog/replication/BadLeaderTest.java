@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.directory.DiskSpace;
+import java.util.OptionalLong;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
@@ -106,7 +108,7 @@ class BadLeaderTest {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(1),
-                CleanerConfig.DEFAULTS);
+                CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN);
         partitions = new ReplicaManager(
                 SELF, new FileStorage(), config, ReplicationClock.SYSTEM, this::connect, IsrController.NONE);
         follow();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.OptionalLong;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -116,8 +117,7 @@ class FailingDirectoriesTest {
                                 Duration.ofMillis(50),
                                 Duration.ofMinutes(1),
                                 Duration.ofSeconds(1),
-                                CleanerConfig.DEFAULTS)
-                        .withRoom(id.equals(ONE) ? room : DiskSpace.UNKNOWN),
+                                CleanerConfig.DEFAULTS, OptionalLong.empty(), id.equals(ONE) ? room : DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 transport,
                 changes -> CompletableFuture.completedFuture(changes.stream()

@@ -3,6 +3,7 @@ package io.weirlog.replication;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
@@ -72,7 +73,7 @@ public final class LonePartition implements AutoCloseable {
                         Duration.ofMillis(50),
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(10),
-                        new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20))),
+                        new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)), OptionalLong.empty(), DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.directory.DiskSpace;
+import java.util.OptionalLong;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
@@ -73,7 +75,7 @@ class OpenFileLimitPartitionsTest {
                         Duration.ofMillis(50),
                         Duration.ofMillis(50),
                         Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS),
+                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE,

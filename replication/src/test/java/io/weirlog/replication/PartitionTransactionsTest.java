@@ -70,16 +70,7 @@ class PartitionTransactionsTest {
         broker.partitions()
                 .append(
                         ID,
-                        new AppendCommand(
-                                Payload.of(builder.build()),
-                                2,
-                                Acks.ALL,
-                                Optional.empty(),
-                                Optional.empty(),
-                                false,
-                                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
-                                result::complete,
-                                Optional.of(new InTransaction.Part(this::ask))));
+                        new AppendCommand(Payload.of(builder.build()), 2, Acks.ALL, Optional.empty(), Optional.empty(), false, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), result::complete, Optional.of(new InTransaction.Part(this::ask)), false));
         return result;
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -70,7 +71,7 @@ class SilentDiskTest {
                         Duration.ofMillis(50),
                         Duration.ofMinutes(1),
                         Duration.ofMillis(100),
-                        CleanerConfig.DEFAULTS),
+                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);

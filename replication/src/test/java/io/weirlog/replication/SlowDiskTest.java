@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.directory.DiskSpace;
+import java.util.OptionalLong;
 import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -65,7 +67,7 @@ class SlowDiskTest {
                         Duration.ofMillis(50),
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS),
+                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.OptionalLong;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -109,8 +110,7 @@ abstract class ThreeBrokers {
                                 Duration.ofMillis(50),
                                 lagMax,
                                 Duration.ofSeconds(1),
-                                CleanerConfig.DEFAULTS)
-                        .withRoom(new Room(id)),
+                                CleanerConfig.DEFAULTS, OptionalLong.empty(), new Room(id)),
                 clock(id),
                 transport,
                 changes -> (withoutController.contains(id) ? IsrController.NONE : controller()).alter(changes));

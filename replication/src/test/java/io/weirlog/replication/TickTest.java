@@ -4,6 +4,8 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.replication.directory.DiskSpace;
+import java.util.OptionalLong;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -144,7 +146,7 @@ class TickTest {
                         Duration.ofMinutes(1),
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS),
+                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
                 clock,
                 ReplicaTransport.NONE,
                 IsrController.NONE);

@@ -61,9 +61,6 @@ public final class RecentChanges {
         return Math.max(1, led.size());
     }
 
-    public long newestIndex() {
-        return newest.index();
-    }
 
     /// For a follower that has everything up to `known`.
     public Next next(long known) {

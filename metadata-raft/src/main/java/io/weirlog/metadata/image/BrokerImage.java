@@ -36,19 +36,6 @@ public record BrokerImage(
         endpoints = Collections.unmodifiableMap(new TreeMap<>(endpoints));
     }
 
-    /// A broker on a machine that does not tell when it was started.
-    public BrokerImage(
-            BrokerId id,
-            BrokerEpoch epoch,
-            Optional<String> rack,
-            Map<String, Endpoint> endpoints,
-            boolean fenced,
-            boolean draining,
-            UUID incarnation,
-            List<UUID> directories,
-            FeatureRange features) {
-        this(id, epoch, rack, endpoints, fenced, draining, incarnation, directories, features, Optional.empty());
-    }
 
     /// This registration with another standing.
     public BrokerImage with(boolean nowFenced, boolean nowDraining) {

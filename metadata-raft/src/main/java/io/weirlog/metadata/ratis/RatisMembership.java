@@ -193,7 +193,7 @@ final class RatisMembership {
         };
     }
 
-    private static @Nullable Throwable cause(@Nullable RaftClientReply answer, @Nullable Throwable error) {
+    static @Nullable Throwable cause(@Nullable RaftClientReply answer, @Nullable Throwable error) {
         var cause = answer != null ? answer.getException() : error;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();

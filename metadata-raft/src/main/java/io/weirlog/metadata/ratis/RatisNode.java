@@ -341,10 +341,7 @@ public final class RatisNode implements AutoCloseable {
                 return new Submission.Unknown("an answer that cannot be read: " + e.getMessage());
             }
         }
-        var cause = answer != null ? answer.getException() : error;
-        if (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        var cause = RatisMembership.cause(answer, error);
         if (appended) {
             return new Submission.Unknown(String.valueOf(cause));
         }

@@ -41,52 +41,6 @@ public record AppendCommand(
         Invariant.check(!imported || expectedBaseOffset.isPresent(), "an import to no offset");
     }
 
-    /// One whose producer must be known, or begin at sequence 0.
-    public AppendCommand(
-            ReceivedPayload batch,
-            int offsetCount,
-            Acks acks,
-            Optional<Offset> expectedBaseOffset,
-            Optional<LeaderEpoch> epoch,
-            boolean imported,
-            long deadlineNanos,
-            Consumer<AppendResult> completion,
-            Optional<InTransaction> transaction) {
-        this(
-                batch,
-                offsetCount,
-                acks,
-                expectedBaseOffset,
-                epoch,
-                imported,
-                deadlineNanos,
-                completion,
-                transaction,
-                false);
-    }
-
-    /// One that is in no transaction.
-    public AppendCommand(
-            ReceivedPayload batch,
-            int offsetCount,
-            Acks acks,
-            Optional<Offset> expectedBaseOffset,
-            Optional<LeaderEpoch> epoch,
-            boolean imported,
-            long deadlineNanos,
-            Consumer<AppendResult> completion) {
-        this(
-                batch,
-                offsetCount,
-                acks,
-                expectedBaseOffset,
-                epoch,
-                imported,
-                deadlineNanos,
-                completion,
-                Optional.empty());
-    }
-
     /// One of a producer, for whichever leader epoch the partition is in.
     public AppendCommand(
             ReceivedPayload batch,
@@ -95,7 +49,7 @@ public record AppendCommand(
             Optional<Offset> expectedBaseOffset,
             long deadlineNanos,
             Consumer<AppendResult> completion) {
-        this(batch, offsetCount, acks, expectedBaseOffset, Optional.empty(), false, deadlineNanos, completion);
+        this(batch, offsetCount, acks, expectedBaseOffset, Optional.empty(), false, deadlineNanos, completion, Optional.empty(), false);
     }
 
     /// The same, whose transaction is known to be open.

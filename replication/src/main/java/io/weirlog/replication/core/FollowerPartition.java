@@ -95,9 +95,6 @@ public class FollowerPartition {
         this.acknowledged = Offset.ZERO;
     }
 
-    public LeaderEpoch epoch() {
-        return terms.leaderEpoch();
-    }
 
     public Offset highWatermark() {
         return highWatermark;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.weirlog.log.TimestampBounds;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchValidator;
 import io.weirlog.log.LogConfig;
@@ -172,7 +173,7 @@ class CommittedBatchesTest {
                 assertEquals(next, RecordBatch.of(batch).baseOffset(), message);
                 assertInstanceOf(
                         BatchCheckResult.Valid.class,
-                        BatchValidator.validate(batch, LogConfig.defaults().importLimits()),
+                        BatchValidator.validate(batch, LogConfig.defaults().importLimits(), TimestampBounds.NONE),
                         message);
                 next = RecordBatch.of(batch).nextOffset();
             }

@@ -18,6 +18,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -67,23 +69,14 @@ public final class LoneBroker implements AutoCloseable {
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS),
+                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);
         faults = new FaultyPartitions(CoordinatorPartitions.of(partitions));
         broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
         broker.onSnapshot(feed.image());
-        apply(List.of(new MetadataEvent.BrokerRegistered(new BrokerImage(
-                SELF,
-                new BrokerEpoch(1),
-                Optional.empty(),
-                Map.of(),
-                false,
-                false,
-                new UUID(0, 1),
-                List.of(),
-                FeatureRange.SUPPORTED))));
+        apply(List.of(new MetadataEvent.BrokerRegistered(new BrokerImage(SELF, new BrokerEpoch(1), Optional.empty(), Map.of(), false, false, new UUID(0, 1), List.of(), FeatureRange.SUPPORTED, Optional.empty()))));
     }
 
     public FaultyPartitions faults() {

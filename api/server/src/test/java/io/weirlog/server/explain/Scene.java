@@ -55,16 +55,7 @@ final class Scene {
     }
 
     private BrokerImage broker(BrokerId id, boolean fenced) {
-        return new BrokerImage(
-                id,
-                new BrokerEpoch(lives.getOrDefault(id, 0)),
-                Optional.empty(),
-                Map.of(),
-                fenced,
-                false,
-                new UUID(2, id.value()),
-                List.of(),
-                FeatureRange.SUPPORTED);
+        return new BrokerImage(id, new BrokerEpoch(lives.getOrDefault(id, 0)), Optional.empty(), Map.of(), fenced, false, new UUID(2, id.value()), List.of(), FeatureRange.SUPPORTED, Optional.empty());
     }
 
     private PartitionImage partition(Optional<BrokerId> leader, BrokerId... inSync) {

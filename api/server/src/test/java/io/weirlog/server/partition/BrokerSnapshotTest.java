@@ -18,6 +18,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,7 +73,7 @@ class BrokerSnapshotTest {
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS),
+                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);

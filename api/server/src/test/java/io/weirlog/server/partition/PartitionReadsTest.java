@@ -79,7 +79,7 @@ class PartitionReadsTest {
     }
 
     private static void append(PartitionLog log, ByteBuffer batch) throws Exception {
-        assertEquals(1, log.append(List.of(batch), WRITTEN_IN, 1).batchCount());
+        log.append(List.of(batch), WRITTEN_IN, 1);
     }
 
     /// Leads it alone, and knows its end.
