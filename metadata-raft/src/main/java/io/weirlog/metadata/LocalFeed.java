@@ -2,12 +2,9 @@ package io.weirlog.metadata;
 
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +18,10 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
     static final int QUEUE_CHANGES_MAX = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalFeed.class);
-    private static final Duration CLOSE_WAIT_MAX = Duration.ofSeconds(5);
 
-    /// The queues are touched by the publisher and the dispatcher; the calls of listeners happen outside of it.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    private final Condition work = lock.newCondition();
     private final List<Queue> queues = new ArrayList<>();
-    private final Thread dispatcher;
+    private final Dispatcher dispatcher = new Dispatcher("metadata-feed", this::takeDue);
     private volatile MetadataImage image = MetadataImage.EMPTY;
-    private boolean closed;
 
     private record Change(MetadataImage image, List<MetadataEvent> events) {}
 
@@ -48,7 +39,6 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
     }
 
     public LocalFeed() {
-        dispatcher = Thread.ofPlatform().daemon().name("metadata-feed").unstarted(this::dispatch);
         dispatcher.start();
     }
 
@@ -60,73 +50,44 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
     @Override
     public Subscription subscribe(MetadataListener listener) {
         var queue = new Queue(listener);
-        lock.lock();
-        try {
-            queues.add(queue);
-            work.signal();
-        } finally {
-            lock.unlock();
-        }
-        return () -> unsubscribe(queue);
-    }
-
-    private void unsubscribe(Queue queue) {
-        lock.lock();
-        try {
-            queues.remove(queue);
-        } finally {
-            lock.unlock();
-        }
+        dispatcher.update(() -> queues.add(queue));
+        return () -> dispatcher.update(() -> queues.remove(queue));
     }
 
     /// Makes `state` the image, which `events` led to from the image before.
     public void publish(MetadataState state, List<MetadataEvent> events) {
-        lock.lock();
-        try {
+        dispatcher.update(() -> {
             image = MetadataImage.of(state);
             var change = new Change(image, events);
             queues.forEach(queue -> enqueue(queue, change));
-            work.signal();
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /// Makes `state` the image, whatever was before.
     public void reset(MetadataState state) {
-        lock.lock();
-        try {
+        dispatcher.update(() -> {
             image = MetadataImage.of(state);
             queues.forEach(LocalFeed::dropToSnapshot);
-            work.signal();
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /// As [#publish], for one of two sources that each deliver the whole log in order. The first to bring a change
     /// publishes it.
     public void publishIfNewer(MetadataState state, List<MetadataEvent> events) {
-        lock.lock();
-        try {
+        dispatcher.update(() -> {
             if (state.index() > image.index()) {
                 publish(state, events);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /// As [#reset], unless another source has already published later changes.
     public void resetUnlessOlder(MetadataState state) {
-        lock.lock();
-        try {
+        dispatcher.update(() -> {
             if (state.index() >= image.index()) {
                 reset(state);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     private static void enqueue(Queue queue, Change change) {
@@ -149,45 +110,11 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
 
     @Override
     public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            work.signal();
-        } finally {
-            lock.unlock();
-        }
-        if (Thread.currentThread().equals(dispatcher)) {
-            return;
-        }
-        try {
-            if (!dispatcher.join(CLOSE_WAIT_MAX)) {
-                LOG.warn("a metadata listener has been blocking the feed for {}", CLOSE_WAIT_MAX);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        dispatcher.close();
     }
 
-    private void dispatch() {
-        while (true) {
-            List<Runnable> calls;
-            lock.lock();
-            try {
-                while (!closed && queues.stream().noneMatch(queue -> queue.due)) {
-                    work.awaitUninterruptibly();
-                }
-                if (closed) {
-                    return;
-                }
-                calls = queues.stream()
-                        .filter(queue -> queue.due)
-                        .map(this::take)
-                        .toList();
-            } finally {
-                lock.unlock();
-            }
-            calls.forEach(Runnable::run);
-        }
+    private List<Runnable> takeDue() {
+        return queues.stream().filter(queue -> queue.due).map(this::take).toList();
     }
 
     /// Takes all that is due for a listener; to be run without the lock.
@@ -210,13 +137,10 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
             call.run();
         } catch (RuntimeException | Error e) {
             LOG.error("a metadata listener failed; it will get a snapshot with the next change", e);
-            lock.lock();
-            try {
+            dispatcher.update(() -> {
                 queue.changes.clear();
                 queue.stale = true;
-            } finally {
-                lock.unlock();
-            }
+            });
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import io.weirlog.metadata.Dispatcher;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumRole;
@@ -8,8 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,17 +17,11 @@ import org.slf4j.LoggerFactory;
 /// that none can hold up an election.
 final class RoleStatus implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RoleStatus.class);
-    private static final Duration CLOSE_WAIT_MAX = Duration.ofSeconds(5);
 
-    /// Written by Raft's threads, waited on by others.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    private final Condition changed = lock.newCondition();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final List<Subscriber> subscribers = new ArrayList<>();
-    private final Thread dispatcher;
+    private final Dispatcher dispatcher = new Dispatcher("metadata-roles", this::takeDue);
     private QuorumRole role = new QuorumRole.Searching();
-    private boolean closed;
 
     private static final class Subscriber {
         final QuorumRoleListener listener;
@@ -42,7 +35,6 @@ final class RoleStatus implements AutoCloseable {
     }
 
     RoleStatus() {
-        dispatcher = Thread.ofPlatform().daemon().name("metadata-roles").unstarted(this::dispatch);
         dispatcher.start();
     }
 
@@ -52,33 +44,12 @@ final class RoleStatus implements AutoCloseable {
 
     MetadataFeed.Subscription subscribe(QuorumRoleListener listener) {
         var subscriber = new Subscriber(listener);
-        lock.lock();
-        try {
-            subscribers.add(subscriber);
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
-        return () -> unsubscribe(subscriber);
-    }
-
-    private void unsubscribe(Subscriber subscriber) {
-        lock.lock();
-        try {
-            subscribers.remove(subscriber);
-        } finally {
-            lock.unlock();
-        }
+        dispatcher.update(() -> subscribers.add(subscriber));
+        return () -> dispatcher.update(() -> subscribers.remove(subscriber));
     }
 
     void become(QuorumRole next) {
-        lock.lock();
-        try {
-            role = next;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        dispatcher.update(() -> role = next);
     }
 
     void fail(Throwable cause) {
@@ -88,56 +59,38 @@ final class RoleStatus implements AutoCloseable {
 
     /// Waits until this node leads, or knows who does.
     void awaitReady(Duration timeout) {
-        long nanosLeft = timeout.toNanos();
-        lock.lock();
         try {
-            while (!(role instanceof QuorumRole.Active || role instanceof QuorumRole.Following)) {
-                if (failure.isDone()) {
-                    throw unavailable("the metadata quorum's member has failed", failure.getNow(null));
-                }
-                if (nanosLeft <= 0) {
-                    throw unavailable("no leader of the metadata quorum is known after " + timeout, null);
-                }
-                nanosLeft = changed.awaitNanos(nanosLeft);
+            if (!dispatcher.await(this::isReady, timeout)) {
+                throw unavailable("no leader of the metadata quorum is known after " + timeout, null);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw unavailable("interrupted while waiting for the metadata quorum", e);
-        } finally {
-            lock.unlock();
         }
+    }
+
+    private boolean isReady() {
+        var knowsLeader = role instanceof QuorumRole.Active || role instanceof QuorumRole.Following;
+        if (!knowsLeader && failure.isDone()) {
+            throw unavailable("the metadata quorum's member has failed", failure.getNow(null));
+        }
+        return knowsLeader;
     }
 
     private static MetadataUnavailableException unavailable(String message, @Nullable Throwable cause) {
         return new MetadataUnavailableException(message, true, cause);
     }
 
-    private void dispatch() {
-        while (true) {
-            QuorumRole newest;
-            List<Subscriber> due;
-            lock.lock();
-            try {
-                while (!closed && due().isEmpty()) {
-                    changed.awaitUninterruptibly();
-                }
-                if (closed) {
-                    return;
-                }
-                newest = role;
-                due = due();
-                due.forEach(subscriber -> subscriber.told = role);
-            } finally {
-                lock.unlock();
+    private List<Runnable> takeDue() {
+        var newest = role;
+        var calls = new ArrayList<Runnable>();
+        for (var subscriber : subscribers) {
+            if (!newest.equals(subscriber.told)) {
+                subscriber.told = newest;
+                calls.add(() -> tell(subscriber.listener, newest));
             }
-            due.forEach(subscriber -> tell(subscriber.listener, newest));
         }
-    }
-
-    private List<Subscriber> due() {
-        return subscribers.stream()
-                .filter(subscriber -> !role.equals(subscriber.told))
-                .toList();
+        return calls;
     }
 
     private static void tell(QuorumRoleListener listener, QuorumRole role) {
@@ -150,22 +103,6 @@ final class RoleStatus implements AutoCloseable {
 
     @Override
     public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
-        if (Thread.currentThread().equals(dispatcher)) {
-            return;
-        }
-        try {
-            if (!dispatcher.join(CLOSE_WAIT_MAX)) {
-                LOG.warn("a listener to roles has been blocking for {}", CLOSE_WAIT_MAX);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        dispatcher.close();
     }
 }
