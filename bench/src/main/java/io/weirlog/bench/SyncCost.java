@@ -1,7 +1,5 @@
 package io.weirlog.bench;
 
-import io.weirlog.replication.directory.DiskSpace;
-import java.util.OptionalLong;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
@@ -17,6 +15,7 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
@@ -34,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +107,9 @@ public final class SyncCost implements Callable<Integer> {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(20),
-                CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN);
+                CleanerConfig.DEFAULTS,
+                OptionalLong.empty(),
+                DiskSpace.UNKNOWN);
         try (var partitions = new ReplicaManager(
                 SELF, new FileStorage(), config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE)) {
             var ids = host(partitions, count);

@@ -2,7 +2,7 @@ package io.weirlog.log;
 
 import java.util.List;
 
-/// What [BatchValidator] found.
+/// The result of [BatchValidator].
 public sealed interface BatchCheckResult {
     /// The batch may be appended.
     ///

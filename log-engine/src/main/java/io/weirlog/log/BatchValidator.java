@@ -27,7 +27,6 @@ public final class BatchValidator {
 
     private BatchValidator() {}
 
-
     /// @param batch its remaining bytes are exactly one batch; its position stays
     public static BatchCheckResult validate(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
         if (batch.remaining() < BatchFormat.HEADER_BYTES) {

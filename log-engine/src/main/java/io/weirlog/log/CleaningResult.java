@@ -2,7 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 
-/// What came of cleaning a log.
+/// The result of cleaning a log.
 public sealed interface CleaningResult {
     /// The log is clean up to an offset.
     ///

@@ -14,8 +14,4 @@ public record CompactionConfig(double dirtyRatioMin, long lagMillisMin, long lag
             0,
             TopicDefaults.MAX_COMPACTION_LAG_MS,
             TopicDefaults.DELETE_RETENTION_MS);
-
-
-
-
 }

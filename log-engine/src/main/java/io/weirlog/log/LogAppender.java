@@ -105,7 +105,7 @@ final class LogAppender {
                 rollIfNeeded(batch.remaining(), pendingEndOffset + header.lastOffsetDelta(), maxTimestamp);
                 openForMarker(header);
                 var baseOffset = pendingEndOffset;
-var at = addPending(batch, baseOffset + header.lastOffsetDelta() + 1);
+                var at = addPending(batch, baseOffset + header.lastOffsetDelta() + 1);
                 RecordBatch.stampBaseOffset(pending.staging(), at, baseOffset);
                 RecordBatch.stampLeaderEpoch(pending.staging(), at, epoch.value());
                 if (logAppendTime) {

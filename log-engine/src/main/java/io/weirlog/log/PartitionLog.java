@@ -96,7 +96,6 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-
     public LogConfig config() {
         return context.config();
     }
@@ -438,7 +437,6 @@ public final class PartitionLog implements AutoCloseable {
         state.checkOpen();
         return reader.abortedTransactions(from.value(), to.value());
     }
-
 
     /// The epoch in which the record at an offset was written; empty if that is before the first known one.
     public Optional<LeaderEpoch> epochAt(Offset offset) {

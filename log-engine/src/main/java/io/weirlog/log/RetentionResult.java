@@ -1,6 +1,6 @@
 package io.weirlog.log;
 
-/// What retention took from a log.
+/// The segments that retention deleted from a log.
 ///
 /// @param sizeBytes of the batches
 public record RetentionResult(int segments, long sizeBytes) {}

@@ -39,7 +39,7 @@ final class SalvageCursor {
     private long nextOffset;
     private @Nullable OffsetRange hole;
 
-    private enum Verdict {
+    private enum Result {
         SOUND,
         DAMAGED,
         /// The batch overlaps its successor in a log with gaps, so either base offset may be the wrong one.
@@ -71,7 +71,7 @@ final class SalvageCursor {
         at = next;
         hole = null;
         var verdict = judge(at, false);
-        if (verdict == Verdict.SOUND) {
+        if (verdict == Result.SOUND) {
             next = at + batch().sizeBytes();
             nextOffset = batch().nextOffset();
             return true;
@@ -79,7 +79,7 @@ final class SalvageCursor {
         if (nextOffset >= endOffset) {
             return false;
         }
-        next = resume(verdict == Verdict.OVERLAPS_NEXT ? at + window.batchAt(at).sizeBytes() : at);
+        next = resume(verdict == Result.OVERLAPS_NEXT ? at + window.batchAt(at).sizeBytes() : at);
         var holeEnd = next == end ? endOffset : window.batchAt(next).baseOffset();
         if (holeEnd > endOffset) {
             next = end;
@@ -106,19 +106,19 @@ final class SalvageCursor {
     }
 
     /// Leaves a batch loaded unless it is damaged.
-    private Verdict judge(int position, boolean afterDamage) throws IOException {
+    private Result judge(int position, boolean afterDamage) throws IOException {
         if (!loadIntact(position)) {
-            return Verdict.DAMAGED;
+            return Result.DAMAGED;
         }
         var batch = window.batchAt(position);
         var base = batch.baseOffset();
         var limit = hasTail ? segment.baseOffset() + Integer.MAX_VALUE : endOffset;
         var continues = afterDamage ? base > nextOffset : base == nextOffset || (hasGaps && base > nextOffset);
         if (!continues || base >= limit || batch.lastOffsetDelta() < 0 || batch.lastOffsetDelta() >= limit - base) {
-            return Verdict.DAMAGED;
+            return Result.DAMAGED;
         }
         if (epochs.problemOf(batch).isPresent()) {
-            return Verdict.DAMAGED;
+            return Result.DAMAGED;
         }
         var batchEnd = position + batch.sizeBytes();
         var batchEndOffset = batch.nextOffset();
@@ -127,18 +127,18 @@ final class SalvageCursor {
             // moved.
             var isPlaced = batchEndOffset >= endOffset || (base == nextOffset && !hasGaps);
             var hasMoved = !afterDamage && base > nextOffset && nextOffset + batch.lastOffsetDelta() + 1 == endOffset;
-            return isPlaced && !hasMoved ? Verdict.SOUND : Verdict.DAMAGED;
+            return isPlaced && !hasMoved ? Result.SOUND : Result.DAMAGED;
         }
         if (base == nextOffset || !window.load(position, batchEnd - position + Long.BYTES)) {
-            return window.load(position, batchEnd - position) ? Verdict.SOUND : Verdict.DAMAGED;
+            return window.load(position, batchEnd - position) ? Result.SOUND : Result.DAMAGED;
         }
         var successor = window.batchAt(batchEnd).baseOffset();
         if (hasGaps) {
-            return successor >= batchEndOffset ? Verdict.SOUND : Verdict.OVERLAPS_NEXT;
+            return successor >= batchEndOffset ? Result.SOUND : Result.OVERLAPS_NEXT;
         }
         return isConfirmedFrom(batchEnd, batchEndOffset) && window.load(position, batchEnd - position)
-                ? Verdict.SOUND
-                : Verdict.DAMAGED;
+                ? Result.SOUND
+                : Result.DAMAGED;
     }
 
     /// Whether the batches from a position on begin at this offset. Their own base offsets may be damaged too.
@@ -256,7 +256,7 @@ final class SalvageCursor {
             var lastOffset = segment.baseOffset() + entries.getInt();
             var position = entries.getInt();
             if (position > damaged
-                    && judge(position, true) == Verdict.SOUND
+                    && judge(position, true) == Result.SOUND
                     && window.batchAt(position).lastOffset() == lastOffset) {
                 return position;
             }

@@ -52,12 +52,12 @@ final class SegmentScan {
     record Ends(long limit, List<Long> ofBatches) {}
 
     /// The end of a segment's good part, and what is wrong behind it.
-    record Outcome(int validBytes, Optional<String> problem) {}
+    record Result(int validBytes, Optional<String> problem) {}
 
-    Outcome scan(Storage storage, Path file, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
+    Result scan(Storage storage, Path file, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
         // Also where offsets have gaps: compaction leaves none between segments.
         if (baseOffset != nextOffset) {
-            return new Outcome(
+            return new Result(
                     0, Optional.of("the segment begins at offset " + baseOffset + ", expected " + nextOffset));
         }
         producers.beginSegment(baseOffset);
@@ -65,11 +65,11 @@ final class SegmentScan {
                 var arena = Arena.ofConfined()) {
             var sizeBytes = in.sizeBytes();
             if (sizeBytes > Integer.MAX_VALUE) {
-                return new Outcome(0, Optional.of("the segment has " + sizeBytes + " bytes"));
+                return new Result(0, Optional.of("the segment has " + sizeBytes + " bytes"));
             }
             if (sizeBytes == 0) {
                 nextOffset = baseOffset;
-                return new Outcome(0, Optional.empty());
+                return new Result(0, Optional.empty());
             }
             return scan(in.map(arena, sizeBytes).asByteBuffer(), baseOffset, ends, indexes);
         } catch (InternalError e) {
@@ -78,17 +78,17 @@ final class SegmentScan {
         }
     }
 
-    private Outcome scan(ByteBuffer segment, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
+    private Result scan(ByteBuffer segment, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
         var end = segment.limit();
         var at = 0;
         while (at < end) {
             var batch = RecordBatch.at(segment, at);
             var problem = problemOf(batch, end - at, baseOffset);
             if (problem.isPresent()) {
-                return new Outcome(at, problem);
+                return new Result(at, problem);
             }
             if (batch.baseOffset() > nextOffset && hasMoved(segment, at + batch.sizeBytes(), batch, ends)) {
-                return new Outcome(at, Optional.of("a batch at offset " + batch.baseOffset() + " has moved"));
+                return new Result(at, Optional.of("a batch at offset " + batch.baseOffset() + " has moved"));
             }
             if (batch.leaderEpoch() > lastEpoch || epochs.isEmpty()) {
                 // Not the batch's own offset: before it compaction may have left a gap, in which the epoch began.
@@ -100,7 +100,7 @@ final class SegmentScan {
             producers.take(batch);
             at += batch.sizeBytes();
         }
-        return new Outcome(at, Optional.empty());
+        return new Result(at, Optional.empty());
     }
 
     /// A base offset that damage has raised looks like a gap of compaction. But the batch then overlaps its successor,

@@ -2,7 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 
-/// What [ProducerTable] says to a batch that an idempotent producer sends (P1).
+/// The result of checking an idempotent producer's batch against the [ProducerTable] (P1).
 public sealed interface SequenceCheckResult {
     /// The batch is the producer's next one, or carries no producer id: it is to be appended.
     record Accepted() implements SequenceCheckResult {}

@@ -1,7 +1,21 @@
-/// One partition's log on disk.
+/// One partition's log on disk. Begin with [PartitionLog]: one owner thread appends, and any thread reads and syncs.
+/// All file access goes through [io.weirlog.log.storage.Storage].
 ///
-/// [io.weirlog.log.PartitionLog] is the way in: one owner thread appends, any thread reads and syncs. Everything
-/// that touches a disk goes through the [io.weirlog.log.storage.Storage] port.
+/// The package is flat so that its internals need not be public. Its parts:
+///
+/// | Subject | Begin with | Then |
+/// |---|---|---|
+/// | shared state | [LogView] | [LogState], [LogContext], [LogConfig] |
+/// | segments, indexes | [Segment] | [SegmentIndexes], [SegmentLookup], [LogFileNames] |
+/// | appending | [LogAppender] | [BatchValidator], [WriteGroup] |
+/// | syncing | [LogSyncer] | [SharedSync], [SyncedOffsetFile] |
+/// | reading | [LogReader] | [SliceSearch], [LogSlice] |
+/// | opening, recovery | [LogRecovery] | [NewLog], [UncleanStart], [CleanShutdownMarker] |
+/// | epochs, truncation | [EpochHistory] | [LogTruncator] |
+/// | producers, transactions | [LogProducers] | [ProducerTable], [ProducerAdmission], [TransactionIndex] |
+/// | retention | [LogRetention] | [RetentionPolicy], [RetentionClock] |
+/// | compaction | [LogCompaction] | [LogCleaner], [Compactor], [BatchFilter], [SegmentSwap] |
+/// | damage | [LogRepair] | [LogScrub], [SegmentRepair], [DamagedLog] |
 @NullMarked
 package io.weirlog.log;
 

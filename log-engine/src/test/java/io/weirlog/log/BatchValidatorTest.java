@@ -107,7 +107,8 @@ class BatchValidatorTest {
         // Packed it is small, but it holds a record above the limit.
         var builder = new RecordBatchBuilder(Compression.ZSTD, 0);
         builder.append(TestLogs.NOW, null, new byte[10_001], List.of());
-        assertEquals(new Valid(1, TestLogs.NOW), BatchValidator.validate(builder.build(), LIMITS, TimestampBounds.NONE));
+        assertEquals(
+                new Valid(1, TestLogs.NOW), BatchValidator.validate(builder.build(), LIMITS, TimestampBounds.NONE));
     }
 
     @ParameterizedTest
@@ -173,7 +174,10 @@ class BatchValidatorTest {
         for (var stated : new long[] {BatchFormat.NO_TIMESTAMP, latest + 1, 0}) {
             assertEquals(
                     new Valid(3, latest),
-                    BatchValidator.validate(changed(b -> b.putLong(BatchFormat.MAX_TIMESTAMP_AT, stated)), LIMITS, TimestampBounds.NONE));
+                    BatchValidator.validate(
+                            changed(b -> b.putLong(BatchFormat.MAX_TIMESTAMP_AT, stated)),
+                            LIMITS,
+                            TimestampBounds.NONE));
         }
         assertRefused(Reason.WRONG_PRODUCER, changed(b -> b.putLong(BatchFormat.PRODUCER_ID_AT, 5)));
         assertRefused(Reason.WRONG_PRODUCER, changed(b -> b.putLong(BatchFormat.PRODUCER_ID_AT, -2)));
@@ -181,7 +185,9 @@ class BatchValidatorTest {
         builder.append(BatchFormat.NO_TIMESTAMP, new byte[0], null, List.of());
         builder.producer(5, (short) 0, 0);
         builder.transactional();
-        assertEquals(new Valid(1, BatchFormat.NO_TIMESTAMP), BatchValidator.validate(builder.build(), LIMITS, TimestampBounds.NONE));
+        assertEquals(
+                new Valid(1, BatchFormat.NO_TIMESTAMP),
+                BatchValidator.validate(builder.build(), LIMITS, TimestampBounds.NONE));
     }
 
     private static ByteBuffer batch() {
@@ -214,14 +220,17 @@ class BatchValidatorTest {
     @Test
     void aCompactedTopicWantsKeys() {
         var limits = new BatchLimits(10_000, 100_000, true);
-        assertInstanceOf(BatchCheckResult.Valid.class, BatchValidator.validate(TestLogs.batch(3, 10), limits, TimestampBounds.NONE));
+        assertInstanceOf(
+                BatchCheckResult.Valid.class,
+                BatchValidator.validate(TestLogs.batch(3, 10), limits, TimestampBounds.NONE));
         var builder = new RecordBatchBuilder(Compression.NONE, 100);
         builder.append(TestLogs.NOW, new byte[1], null, List.of());
         builder.append(TestLogs.NOW, (byte[]) null, new byte[1], List.of());
         builder.append(TestLogs.NOW, new byte[1], null, List.of());
         builder.append(TestLogs.NOW, (byte[]) null, new byte[1], List.of());
         var batch = builder.build();
-        var verdict = assertInstanceOf(BatchCheckResult.Invalid.class, BatchValidator.validate(batch, limits, TimestampBounds.NONE));
+        var verdict = assertInstanceOf(
+                BatchCheckResult.Invalid.class, BatchValidator.validate(batch, limits, TimestampBounds.NONE));
         assertEquals(BatchCheckResult.Reason.KEY_MISSING, verdict.reason());
         assertEquals(
                 List.of(1, 3),
@@ -237,7 +246,9 @@ class BatchValidatorTest {
         var ancient = changed(b -> b.putLong(BatchFormat.BASE_TIMESTAMP_AT, -86_400_000));
 
         for (var limits : List.of(LIMITS, LogConfig.defaults().importLimits())) {
-            assertEquals(new Valid(3, BatchFormat.NO_TIMESTAMP), BatchValidator.validate(ancient, limits, TimestampBounds.NONE));
+            assertEquals(
+                    new Valid(3, BatchFormat.NO_TIMESTAMP),
+                    BatchValidator.validate(ancient, limits, TimestampBounds.NONE));
         }
         var bounded = LogConfig.builder().timestampBeforeMaxMillis(1000).build();
         assertBounded(false, bounded, Long.MIN_VALUE, TestLogs.NOW);

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.TopicDefaults;
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicDefaults;
 import io.weirlog.record.Compression;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +29,8 @@ class CompactionConcurrencyTest {
             .indexIntervalBytes(300)
             .segmentIndexBytes(1000)
             .compacted(true)
-            .compaction(new CompactionConfig(0.1, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS))
+            .compaction(new CompactionConfig(
+                    0.1, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS))
             .build();
     private static final int KEYS = 40;
     private static final int BATCHES = 1500;

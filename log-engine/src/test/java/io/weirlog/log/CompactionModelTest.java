@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.TopicDefaults;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicDefaults;
 import io.weirlog.record.Compression;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatchBuilder;
@@ -91,7 +91,8 @@ class CompactionModelTest {
                     .segmentIndexBytes(100 + random.nextInt(200))
                     .compacted(true)
                     .deleting(random.nextBoolean())
-                    .compaction(new CompactionConfig(TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, RETENTION))
+                    .compaction(new CompactionConfig(
+                            TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, RETENTION))
                     .build();
             this.memory = new CompactionMemory(
                     (20 + random.nextInt(200)) * (long) OffsetMap.SLOT_BYTES, 0.75, random.nextLong(), 1);

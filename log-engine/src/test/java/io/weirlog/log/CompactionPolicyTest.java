@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.TopicDefaults;
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicDefaults;
 import io.weirlog.log.CompactionPolicy.Extent;
 import java.util.List;
 import java.util.OptionalLong;
@@ -64,7 +64,12 @@ class CompactionPolicyTest {
         assertEquals(4, policy(LogConfig.builder()).cleanableSegments(ends, 1, 40, none, now));
         assertEquals(3, policy(LogConfig.builder()).cleanableSegments(ends, 1, 39, none, now));
         assertEquals(2, policy(LogConfig.builder()).cleanableSegments(ends, 2, 5, none, now));
-        var lag = policy(LogConfig.builder().compaction(new CompactionConfig(TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO, HOUR, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS)));
+        var lag = policy(LogConfig.builder()
+                .compaction(new CompactionConfig(
+                        TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO,
+                        HOUR,
+                        TopicDefaults.MAX_COMPACTION_LAG_MS,
+                        TopicDefaults.DELETE_RETENTION_MS)));
         assertEquals(3, lag.cleanableSegments(ends, 0, 40, i -> OptionalLong.of(now - (4 - i) * HOUR + HOUR), now));
         assertEquals(4, lag.cleanableSegments(ends, 0, 40, none, now));
     }

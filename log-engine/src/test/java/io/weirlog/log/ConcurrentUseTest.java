@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.storage.FileStorage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -92,5 +91,4 @@ class ConcurrentUseTest {
             assertEquals(10, TestLogs.readAll(log).size());
         }
     }
-
 }

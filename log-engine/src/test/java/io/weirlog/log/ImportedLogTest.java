@@ -167,26 +167,33 @@ class ImportedLogTest {
     }
 
     private static void assertRefused(Reason reason, ByteBuffer batch) {
-        var invalid = assertInstanceOf(Invalid.class, BatchValidator.validate(batch, IMPORTING.importLimits(), TimestampBounds.NONE));
+        var invalid = assertInstanceOf(
+                Invalid.class, BatchValidator.validate(batch, IMPORTING.importLimits(), TimestampBounds.NONE));
         assertEquals(reason, invalid.reason(), invalid.message());
     }
 
     @Test
     void whatAnImportedBatchMayBe() {
         var batch = ImportedBatches.of(7, 40, TestLogs.NOW, 9, 20);
-        assertEquals(new Valid(33, TestLogs.NOW + 13), BatchValidator.validate(batch, IMPORTING.importLimits(), TimestampBounds.NONE));
+        assertEquals(
+                new Valid(33, TestLogs.NOW + 13),
+                BatchValidator.validate(batch, IMPORTING.importLimits(), TimestampBounds.NONE));
         assertEquals(
                 new Valid(Integer.MAX_VALUE, BatchFormat.NO_TIMESTAMP),
-                BatchValidator.validate(ImportedBatches.of(0, Integer.MAX_VALUE, 0), IMPORTING.importLimits(), TimestampBounds.NONE));
+                BatchValidator.validate(
+                        ImportedBatches.of(0, Integer.MAX_VALUE, 0), IMPORTING.importLimits(), TimestampBounds.NONE));
         // By the rules for producers it is none.
         assertEquals(
                 Reason.NON_MONOTONIC_OFFSETS,
-                assertInstanceOf(Invalid.class, BatchValidator.validate(batch, IMPORTING.batchLimits(), TimestampBounds.NONE))
+                assertInstanceOf(
+                                Invalid.class,
+                                BatchValidator.validate(batch, IMPORTING.batchLimits(), TimestampBounds.NONE))
                         .reason());
 
         var byAppend = ImportedBatches.of(7, 40, TestLogs.NOW, 9, 20);
         RecordBatch.stampLogAppendTime(byAppend, 0, 5);
-        assertEquals(new Valid(33, 5), BatchValidator.validate(byAppend, IMPORTING.importLimits(), TimestampBounds.NONE));
+        assertEquals(
+                new Valid(33, 5), BatchValidator.validate(byAppend, IMPORTING.importLimits(), TimestampBounds.NONE));
 
         var tooFar = ImportedBatches.of(0, 5, TestLogs.NOW, 1, 4);
         tooFar.putInt(BatchFormat.LAST_OFFSET_DELTA_AT, 3);

@@ -96,7 +96,7 @@ class KafkaOracleTest {
                         BatchValidator.validate(batch, log.config().batchLimits(), TimestampBounds.NONE),
                         "seed " + seed);
                 var base = log.logEndOffset();
-log.append(List.of(batch), TestLogs.EPOCH, 0);
+                log.append(List.of(batch), TestLogs.EPOCH, 0);
                 var end = log.logEndOffset();
                 var actual = TestLogs.readAll(log, base, 1 << 20, end);
                 var shifted = expected.stream()

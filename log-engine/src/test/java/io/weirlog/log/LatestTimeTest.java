@@ -3,8 +3,8 @@ package io.weirlog.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.TopicDefaults;
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicDefaults;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LatestTimeTest {
     private static final LogConfig CONFIG = LogConfig.builder()
             .compacted(true)
-            .compaction(new CompactionConfig(0, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS))
+            .compaction(
+                    new CompactionConfig(0, 0, TopicDefaults.MAX_COMPACTION_LAG_MS, TopicDefaults.DELETE_RETENTION_MS))
             .build();
 
     /// Done once, before a read of a file.

@@ -168,7 +168,7 @@ class PartitionLogModelTest {
                 buffers.add(random.nextBoolean() ? batch : batch.asReadOnlyBuffer());
             }
             log.append(buffers, epoch, clock);
-assertEquals(base, log.logEndOffset().value());
+            assertEquals(base, log.logEndOffset().value());
             model.addAll(added);
         }
 

@@ -73,8 +73,8 @@ class PartitionLogTest {
             log.beginEpoch(TestLogs.EPOCH);
             var batches = Collections.nCopies(100, TestLogs.batch(2, 20));
             log.append(batches, TestLogs.EPOCH, 0);
-assertEquals(1, storage.writes.get());
-assertEquals(new Offset(200), log.logEndOffset());
+            assertEquals(1, storage.writes.get());
+            assertEquals(new Offset(200), log.logEndOffset());
         }
     }
 

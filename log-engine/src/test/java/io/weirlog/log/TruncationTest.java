@@ -131,7 +131,7 @@ class TruncationTest {
                 log.truncateFullyAndStartAt(new Offset(start));
                 log.beginEpoch(new LeaderEpoch(3));
                 log.append(List.of(TestLogs.batch(2, 5)), new LeaderEpoch(3), 0);
-assertEquals(new Offset(start + 2), log.logEndOffset());
+                assertEquals(new Offset(start + 2), log.logEndOffset());
             }
             TestLogs.deleteDirectory(place);
         }

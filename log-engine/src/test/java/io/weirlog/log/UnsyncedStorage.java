@@ -2,14 +2,12 @@ package io.weirlog.log;
 
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
-import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The real file system without waiting for the device, which random tests have no use for; counts what would have
@@ -73,7 +71,6 @@ final class UnsyncedStorage implements Storage {
         countChange();
         directorySyncs.incrementAndGet();
     }
-
 
     private void countChange() throws IOException {
         failIf(changesLeft.getAndUpdate(left -> Math.max(0, left - 1)) == 0);

@@ -1,6 +1,6 @@
 package io.weirlog.metadata;
 
-/// What a metadata folder holds of an earlier life of its node.
+/// The state that an earlier run of a node left in its metadata directory.
 public enum PreviousVoterState {
     /// Nothing: the node never took part in a quorum.
     NONE,

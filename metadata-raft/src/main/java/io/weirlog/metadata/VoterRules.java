@@ -27,65 +27,65 @@ public final class VoterRules {
 
     private VoterRules() {}
 
-    public sealed interface Verdict {
+    public sealed interface Result {
         /// Go on.
-        record Allowed() implements Verdict {}
+        record Allowed() implements Result {}
 
         /// Things are as wished already.
-        record Already() implements Verdict {}
+        record Already() implements Result {}
 
-        record Forbidden(Reason reason, String message) implements Verdict {}
+        record Forbidden(Reason reason, String message) implements Result {}
     }
 
-    public static Verdict add(QuorumDescription quorum, BrokerId id, Endpoint endpoint) {
+    public static Result add(QuorumDescription quorum, BrokerId id, Endpoint endpoint) {
         var present = quorum.voter(id);
         if (present.isPresent()) {
             var known = present.get().endpoint();
             return known.equals(endpoint)
-                    ? new Verdict.Already()
-                    : new Verdict.Forbidden(
+                    ? new Result.Already()
+                    : new Result.Forbidden(
                             Reason.OTHER_ENDPOINT,
                             "node %s votes already, at %s; to change its address, remove it first"
                                     .formatted(id, known));
         }
         if (quorum.voters().size() >= VOTERS_MAX) {
-            return new Verdict.Forbidden(
+            return new Result.Forbidden(
                     Reason.TOO_MANY_VOTERS, "there are %d voters, the most allowed".formatted(VOTERS_MAX));
         }
         var failing = failing(quorum.voters());
         if (!failing.isEmpty()) {
-            return new Verdict.Forbidden(
+            return new Result.Forbidden(
                     Reason.QUORUM_AT_RISK,
                     "voter %s is down or behind; bring it back, or remove it, before adding another"
                             .formatted(names(failing)));
         }
-        return new Verdict.Allowed();
+        return new Result.Allowed();
     }
 
-    public static Verdict remove(QuorumDescription quorum, BrokerId id) {
+    public static Result remove(QuorumDescription quorum, BrokerId id) {
         if (quorum.voter(id).isEmpty()) {
-            return new Verdict.Forbidden(
+            return new Result.Forbidden(
                     Reason.NOT_A_VOTER,
                     "node %s does not vote; the voters are %s".formatted(id, names(ids(quorum.voters()))));
         }
         var rest =
                 quorum.voters().stream().filter(voter -> !voter.id().equals(id)).toList();
         if (rest.isEmpty()) {
-            return new Verdict.Forbidden(Reason.LAST_VOTER, "node %s is the only voter".formatted(id));
+            return new Result.Forbidden(Reason.LAST_VOTER, "node %s is the only voter".formatted(id));
         }
         var failing = failing(rest);
         boolean lives = !failing(quorum.voters()).contains(id);
         if (lives && !failing.isEmpty()) {
-            return new Verdict.Forbidden(
+            return new Result.Forbidden(
                     Reason.QUORUM_AT_RISK,
                     "voter %s is down or behind; bring it back, or remove it first".formatted(names(failing)));
         }
         if (rest.size() - failing.size() < rest.size() / 2 + 1) {
-            return new Verdict.Forbidden(
+            return new Result.Forbidden(
                     Reason.QUORUM_AT_RISK,
                     "of the voters that would be left, %s are down or behind: too many".formatted(names(failing)));
         }
-        return new Verdict.Allowed();
+        return new Result.Allowed();
     }
 
     private static Set<BrokerId> failing(List<Member> voters) {

@@ -8,7 +8,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MembershipResult.Reason;
 import io.weirlog.metadata.QuorumDescription.Member;
 import io.weirlog.metadata.QuorumDescription.Progress;
-import io.weirlog.metadata.VoterRules.Verdict;
+import io.weirlog.metadata.VoterRules.Result;
 import io.weirlog.metadata.image.Endpoint;
 import java.time.Duration;
 import java.util.List;
@@ -85,15 +85,15 @@ class VoterRulesTest {
             var rest = given.ids();
             boolean voted = rest.remove(id);
             switch (VoterRules.remove(given.quorum(), new BrokerId(id))) {
-                case Verdict.Allowed() -> {
+                case Result.Allowed() -> {
                     assertTrue(voted && !rest.isEmpty(), () -> "seed " + seed);
                     assertTrue(given.works(rest), () -> "seed " + seed + ": " + given);
                     boolean takesALivingOne = !given.down().contains(id);
                     boolean othersDown = rest.stream().anyMatch(given.down()::contains);
                     assertTrue(!(takesALivingOne && othersDown), () -> "seed " + seed + ": " + given);
                 }
-                case Verdict.Already() -> throw new AssertionError("seed " + seed);
-                case Verdict.Forbidden forbidden ->
+                case Result.Already() -> throw new AssertionError("seed " + seed);
+                case Result.Forbidden forbidden ->
                     assertEquals(expected(voted, rest), forbidden.reason(), () -> "seed " + seed + ": " + given);
             }
         }
@@ -112,20 +112,20 @@ class VoterRulesTest {
         var given = random(seed);
         int newcomer = 90;
         switch (VoterRules.add(given.quorum(), new BrokerId(newcomer), endpoint(newcomer))) {
-            case Verdict.Allowed() -> {
+            case Result.Allowed() -> {
                 assertTrue(given.down().isEmpty(), () -> "seed " + seed);
                 assertTrue(given.size() < VoterRules.VOTERS_MAX, () -> "seed " + seed);
             }
-            case Verdict.Already() -> throw new AssertionError("seed " + seed);
-            case Verdict.Forbidden forbidden ->
+            case Result.Already() -> throw new AssertionError("seed " + seed);
+            case Result.Forbidden forbidden ->
                 assertEquals(
                         given.size() == VoterRules.VOTERS_MAX ? Reason.TOO_MANY_VOTERS : Reason.QUORUM_AT_RISK,
                         forbidden.reason(),
                         () -> "seed " + seed);
         }
-        assertInstanceOf(Verdict.Already.class, VoterRules.add(given.quorum(), new BrokerId(1), endpoint(1)));
+        assertInstanceOf(Result.Already.class, VoterRules.add(given.quorum(), new BrokerId(1), endpoint(1)));
         var moved =
-                assertInstanceOf(Verdict.Forbidden.class, VoterRules.add(given.quorum(), new BrokerId(1), endpoint(2)));
+                assertInstanceOf(Result.Forbidden.class, VoterRules.add(given.quorum(), new BrokerId(1), endpoint(2)));
         assertEquals(Reason.OTHER_ENDPOINT, moved.reason());
     }
 
@@ -139,7 +139,7 @@ class VoterRulesTest {
             rest.remove(id);
             if (given.works(rest)) {
                 assertInstanceOf(
-                        Verdict.Allowed.class,
+                        Result.Allowed.class,
                         VoterRules.remove(given.quorum(), new BrokerId(id)),
                         () -> "seed " + seed + ": " + given);
             }
@@ -157,8 +157,8 @@ class VoterRulesTest {
                 .toList();
         var quorum = new QuorumDescription(new BrokerId(1), Optional.of(new BrokerId(1)), 3, 9, 9, voters, List.of());
 
-        assertInstanceOf(Verdict.Forbidden.class, VoterRules.remove(quorum, new BrokerId(2)));
-        assertInstanceOf(Verdict.Forbidden.class, VoterRules.add(quorum, new BrokerId(4), endpoint(4)));
-        assertInstanceOf(Verdict.Allowed.class, VoterRules.remove(quorum, new BrokerId(3)));
+        assertInstanceOf(Result.Forbidden.class, VoterRules.remove(quorum, new BrokerId(2)));
+        assertInstanceOf(Result.Forbidden.class, VoterRules.add(quorum, new BrokerId(4), endpoint(4)));
+        assertInstanceOf(Result.Allowed.class, VoterRules.remove(quorum, new BrokerId(3)));
     }
 }

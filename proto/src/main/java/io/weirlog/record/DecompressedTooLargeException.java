@@ -4,9 +4,7 @@ package io.weirlog.record;
 public final class DecompressedTooLargeException extends MalformedBatchException {
     private static final long serialVersionUID = 1;
 
-
     public DecompressedTooLargeException(int bytesMax) {
         super("the batch unpacks to more than the allowed " + bytesMax + " bytes");
     }
-
 }

@@ -42,7 +42,6 @@ final class GrowingBytes extends OutputStream {
         size += bytes;
     }
 
-
     /// Makes room for `bytes` more after [#size].
     ///
     /// @throws BoundExceededException if that passes the bound

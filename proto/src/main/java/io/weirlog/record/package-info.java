@@ -2,6 +2,8 @@
 ///
 /// The format is the publicly documented Kafka record batch, magic 2 (KIP-98, KIP-82). It knows null keys, values
 /// and header values, so these are `@Nullable` here and nowhere else.
+///
+/// Begin with [BatchFormat] for the layout. [RecordBatchBuilder] writes a batch, and [RecordReader] reads one.
 @NullMarked
 package io.weirlog.record;
 

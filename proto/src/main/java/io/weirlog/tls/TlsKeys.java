@@ -83,7 +83,6 @@ public final class TlsKeys {
         }
     }
 
-
     public TlsMaterial current() {
         return current;
     }

@@ -1,4 +1,5 @@
-/// Certificates and keys in PEM files, read again when they change: what clients and nodes have in common of TLS.
+/// Certificates and keys in PEM files, for clients and nodes. Begin with [TlsKeys], which reloads them when they
+/// change.
 @NullMarked
 package io.weirlog.tls;
 

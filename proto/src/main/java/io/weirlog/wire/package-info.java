@@ -1,4 +1,5 @@
-/// How messages with record batches cross gRPC without passing through protobuf objects, and how errors are told.
+/// Code that both ends of a gRPC call need. Begin with [DataPlane], whose marshallers carry record batches past
+/// protobuf. [Problems] converts errors, and [ScramKeys] has the functions of a password login.
 @NullMarked
 package io.weirlog.wire;
 

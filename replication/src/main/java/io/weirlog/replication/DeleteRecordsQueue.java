@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Brings requests to delete records to the partitions' owners. Of each partition one waits for its turn at most: the
-/// owners' queues for anything but appends have no bound of their own.
+/// Passes requests to delete records to the partitions' owners. At most one request of each partition is queued there,
+/// because an owner's queue bounds only appends.
 final class DeleteRecordsQueue {
     private final Set<PartitionHost> underWay = ConcurrentHashMap.newKeySet();
 
@@ -32,7 +32,7 @@ final class DeleteRecordsQueue {
 
     private void run(PartitionHost host, Optional<Offset> before, CompletableFuture<DeletionResult> result) {
         try {
-            var outcome = host.upkeep().deleteRecords(before);
+            var outcome = host.maintenance().deleteRecords(before);
             underWay.remove(host);
             result.complete(outcome);
         } catch (RuntimeException e) {

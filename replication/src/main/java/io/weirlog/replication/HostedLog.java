@@ -42,7 +42,7 @@ final class HostedLog implements CleanableLog {
         return switch (host.view()) {
             case PartitionView.Leading leading -> Optional.of(leading.highWatermark());
             case PartitionView.Following following -> Optional.of(following.highWatermark());
-            case PartitionView.Failed _ when host.outages().mayFreeRoom(log) -> Optional.of(host.highWatermark());
+            case PartitionView.Failed _ when host.diskFailures().mayFreeRoom(log) -> Optional.of(host.highWatermark());
             case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
         };
     }
@@ -67,12 +67,12 @@ final class HostedLog implements CleanableLog {
 
     @Override
     public Offset copiedEnd() {
-        return host.upkeep().copiedEnd().orElse(log.logEndOffset());
+        return host.maintenance().copiedEnd().orElse(log.logEndOffset());
     }
 
     private void runByOwner(Step step, CompletableFuture<@Nullable Void> done) {
         try {
-            host.upkeep().run(step);
+            host.maintenance().run(step);
             done.complete(null);
         } catch (IOException e) {
             done.completeExceptionally(e);

@@ -136,7 +136,7 @@ final class HostedPartitions {
             if (!closing && retaining.add(host)) {
                 host.later(() -> {
                     retaining.remove(host);
-                    host.upkeep().applyRetention(trustedMillis);
+                    host.maintenance().applyRetention(trustedMillis);
                 });
             }
         }

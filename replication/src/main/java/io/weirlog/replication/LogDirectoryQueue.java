@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the directory of a name to one host at a time. A replica that is let go and soon added again, or a topic
-/// that is deleted and made again, has two hosts: the latter must not open the log that the former is about to delete.
+/// Gives a log's directory to one host at a time. A replica that is removed and soon added again, or a topic that is
+/// deleted and created again, has two hosts: the second must not open the log that the first is about to delete.
 ///
-/// A host has its turn from its opening on, until it is released and all that it has begun in the directory has ended.
-/// By any thread.
+/// A host owns the directory from its opening until it is released and its work there has ended. Thread-safe.
 final class LogDirectoryQueue {
     private static final class Turn {
         final String name;

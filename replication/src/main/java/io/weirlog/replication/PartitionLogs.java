@@ -65,7 +65,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final RecoveryProgress progress;
     private final LogDirectoryQueue turns = new LogDirectoryQueue();
     private final LogDisposal disposal;
-    private final ShortLogDetector shortfalls;
+    private final ShortLogDetector shortLogs;
     private volatile boolean closing;
 
     /// What all logs have in common.
@@ -84,7 +84,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             ReplicationClock clock,
             Execution execution,
             DelayedTasks later) {
-        this.shortfalls = new ShortLogDetector(self, disk.storage(), disk.directories(), disk.watermarks());
+        this.shortLogs = new ShortLogDetector(self, disk.storage(), disk.directories(), disk.watermarks());
         this.storage = disk.storage();
         this.directories = disk.directories();
         this.failures = disk.failures();
@@ -225,14 +225,14 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     private long openIn(Path directory, PartitionHost host) {
         try {
-            var missing = shortfalls.ofMissing(directory, host.assignment());
-            if (missing.isPresent() && shortfalls.keepsOut(missing.get(), host.assignment())) {
+            var missing = shortLogs.ofMissing(directory, host.assignment());
+            if (missing.isPresent() && shortLogs.keepsOut(missing.get(), host.assignment())) {
                 stayOutFor(missing.get(), host);
                 return 0;
             }
             var log = openLog(directory, host.assignment());
-            var shortened = shortfalls.ofOpened(log, host.assignment());
-            if (missing.isEmpty() && shortened.isPresent() && shortfalls.keepsOut(shortened.get(), host.assignment())) {
+            var shortened = shortLogs.ofOpened(log, host.assignment());
+            if (missing.isEmpty() && shortened.isPresent() && shortLogs.keepsOut(shortened.get(), host.assignment())) {
                 disposal.close(log);
                 stayOutFor(shortened.get(), host);
                 return 0;
@@ -269,7 +269,8 @@ final class PartitionLogs implements PartitionHost.Disk {
     }
 
     private void stayOutFor(ShortLog found, PartitionHost host) {
-        inOwnersThread(host, () -> host.outages().stopUntilHarmless(found, () -> openLater(found.directory(), host)));
+        inOwnersThread(
+                host, () -> host.diskFailures().stopUntilHarmless(found, () -> openLater(found.directory(), host)));
         turns.leave(host);
     }
 
@@ -394,7 +395,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 host,
                 () -> damaged.ifPresentOrElse(
                         closed -> host.repairs().repair(closed, suspect),
-                        () -> host.outages().stopUntilReplaced(replace)));
+                        () -> host.diskFailures().stopUntilReplaced(replace)));
         turns.leave(host);
     }
 
@@ -439,7 +440,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         var folder = StorageFailures.folderOf(log.directory());
         if (directories.problem(folder).isPresent()) {
             // It has failed meanwhile. Its partitions were told, and this one had no log yet.
-            host.outages().directoryFailed(folder);
+            host.diskFailures().directoryFailed(folder);
         }
     }
 

@@ -67,7 +67,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All partitions that this broker hosts: the way in for appends, reads and metadata.
+/// Manages all replicas on this broker. It is the entry point for appends, reads and assignments.
 public final class ReplicaManager implements AutoCloseable {
     /// What one partition sends to a follower in one message, unless a single batch is larger.
     private static final int STREAM_SHARE_BYTES = 256 << 10;
@@ -105,8 +105,8 @@ public final class ReplicaManager implements AutoCloseable {
     private int replicasTaken;
     private volatile boolean unclean;
 
-    /// @see #Partitions(BrokerId, Storage, PartitionsConfig, ReplicationClock, ReplicaTransport, IsrController,
-    /// Execution)
+    /// @see #ReplicaManager(BrokerId, Storage, ReplicaManagerConfig, ReplicationClock, ReplicaTransport,
+    ///     IsrController, Execution)
     public ReplicaManager(
             BrokerId self,
             Storage storage,

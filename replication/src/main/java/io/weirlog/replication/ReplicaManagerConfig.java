@@ -38,6 +38,4 @@ public record ReplicaManagerConfig(
     public ReplicaManagerConfig {
         dataDirectories = List.copyOf(dataDirectories);
     }
-
-
 }

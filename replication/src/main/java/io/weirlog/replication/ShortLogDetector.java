@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares each log with what the broker's former life had, and finds those that must not serve yet ([ShortLog]).
+/// Compares each log with what the broker had before its restart, and finds those that must not serve yet ([ShortLog]).
 final class ShortLogDetector {
     private static final Logger LOG = LoggerFactory.getLogger(ShortLogDetector.class);
 

@@ -1,18 +1,19 @@
-/// Partitions with roles: who may append, when an append counts, and who is told.
+/// The replicas on one broker: it opens their logs, gives them their roles, and decides when an append is acknowledged.
 ///
-/// [ReplicaManager] is the way in. Each partition has one owner, its `Shard`; everything that changes it happens there,
-/// many requests a turn. Readers never enter the shard: they use the view that it publishes (`PublishedView`).
+/// Begin with [ReplicaManager], the entry point. This package has the work that concerns all partitions together:
+/// opening and deleting logs ([PartitionLogs], [LogDisposal]), assigning partitions to owners ([HostedPartitions]) and
+/// timers ([PeriodicTasks]). Each package below uses only those after it:
 ///
-/// The classes know each other in one direction only:
-///
-/// ```
-/// Partitions     ─► PartitionLogs, LocalLeaders, HostedPartitions ─► PartitionHost ─► Shard ─► Execution
-/// Partitions     ─► PeriodicTasks ─► HostedPartitions
-/// PartitionHost  ─► AppendTurn, LogUpkeep, Outages ─► RoleKeeper ─► LeaderRole, FollowerRole
-/// all but roles  ─► ReplicaLog ─► LogSyncer ─► DiskSyncs
-/// the keepers    ─► KeeperHost: what AppendTurn to ReplicaLog may ask of the partition; PartitionHost answers
-/// the roles      ─► RoleHost: what they may ask of the one that keeps them; RoleKeeper answers
-/// ```
+/// | Package | Subject |
+/// |---|---|
+/// | `scrub` | reads all logs in the background to find damage |
+/// | `partition` | one partition: its owner, role, failures and repairs |
+/// | `append` | an append, its result, and the checks before it is written |
+/// | `link` | the streams between brokers |
+/// | `sync` | makes logs durable, many with one call |
+/// | `directory` | data directories, their files, and their disks' health |
+/// | `execution` | threads and the clock, which the simulator replaces |
+/// | `core` | the protocol, as pure state machines |
 @NullMarked
 package io.weirlog.replication;
 

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.replication.directory.DiskSpace;
-import java.util.OptionalLong;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
@@ -23,6 +21,7 @@ import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.Outbound;
@@ -41,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -108,7 +108,9 @@ class BadLeaderTest {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(1),
-                CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN);
+                CleanerConfig.DEFAULTS,
+                OptionalLong.empty(),
+                DiskSpace.UNKNOWN);
         partitions = new ReplicaManager(
                 SELF, new FileStorage(), config, ReplicationClock.SYSTEM, this::connect, IsrController.NONE);
         follow();

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.OptionalLong;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,16 +108,18 @@ class FailingDirectoriesTest {
                 id,
                 storage,
                 new ReplicaManagerConfig(
-                                List.of(DataDirectory.of(disk(id, "a")), DataDirectory.of(disk(id, "b"))),
-                                1,
-                                1024,
-                                new SyncConfig(1, true),
-                                1,
-                                Duration.ofMinutes(1),
-                                Duration.ofMillis(50),
-                                Duration.ofMinutes(1),
-                                Duration.ofSeconds(1),
-                                CleanerConfig.DEFAULTS, OptionalLong.empty(), id.equals(ONE) ? room : DiskSpace.UNKNOWN),
+                        List.of(DataDirectory.of(disk(id, "a")), DataDirectory.of(disk(id, "b"))),
+                        1,
+                        1024,
+                        new SyncConfig(1, true),
+                        1,
+                        Duration.ofMinutes(1),
+                        Duration.ofMillis(50),
+                        Duration.ofMinutes(1),
+                        Duration.ofSeconds(1),
+                        CleanerConfig.DEFAULTS,
+                        OptionalLong.empty(),
+                        id.equals(ONE) ? room : DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 transport,
                 changes -> CompletableFuture.completedFuture(changes.stream()

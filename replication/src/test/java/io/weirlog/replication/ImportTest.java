@@ -37,7 +37,17 @@ class ImportTest extends ThreeBrokers {
         var offsets = RecordBatch.of(batch).lastOffsetDelta() + 1;
         leader.append(
                 ID,
-                new AppendCommand(Payload.of(batch), offsets, Acks.ALL, Optional.of(new Offset(base)), Optional.empty(), true, System.nanoTime() + TimeUnit.SECONDS.toNanos(20), result::complete, Optional.empty(), false));
+                new AppendCommand(
+                        Payload.of(batch),
+                        offsets,
+                        Acks.ALL,
+                        Optional.of(new Offset(base)),
+                        Optional.empty(),
+                        true,
+                        System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
+                        result::complete,
+                        Optional.empty(),
+                        false));
         return result;
     }
 

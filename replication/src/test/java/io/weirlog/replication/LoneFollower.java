@@ -59,7 +59,9 @@ final class LoneFollower implements DiskSpace, AutoCloseable {
                 Duration.ofMinutes(1),
                 Duration.ofMinutes(1),
                 Duration.ofSeconds(1),
-                new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)), OptionalLong.empty(), this);
+                new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)),
+                OptionalLong.empty(),
+                this);
         partitions = new ReplicaManager(
                 LonePartition.SELF,
                 disk.storage(),

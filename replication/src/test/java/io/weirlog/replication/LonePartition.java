@@ -3,7 +3,6 @@ package io.weirlog.replication;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
@@ -21,6 +20,7 @@ import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
@@ -73,7 +73,9 @@ public final class LonePartition implements AutoCloseable {
                         Duration.ofMillis(50),
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(10),
-                        new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)), OptionalLong.empty(), DiskSpace.UNKNOWN),
+                        new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)),
+                        OptionalLong.empty(),
+                        DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);

@@ -70,7 +70,17 @@ class PartitionTransactionsTest {
         broker.partitions()
                 .append(
                         ID,
-                        new AppendCommand(Payload.of(builder.build()), 2, Acks.ALL, Optional.empty(), Optional.empty(), false, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), result::complete, Optional.of(new InTransaction.Part(this::ask)), false));
+                        new AppendCommand(
+                                Payload.of(builder.build()),
+                                2,
+                                Acks.ALL,
+                                Optional.empty(),
+                                Optional.empty(),
+                                false,
+                                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
+                                result::complete,
+                                Optional.of(new InTransaction.Part(this::ask)),
+                                false));
         return result;
     }
 

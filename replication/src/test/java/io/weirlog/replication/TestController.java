@@ -121,23 +121,23 @@ final class TestController implements IsrController {
     }
 
     @Override
-    public synchronized CompletableFuture<List<Outcome>> alter(List<Change> changes) {
+    public synchronized CompletableFuture<List<Result>> alter(List<Change> changes) {
         var outcomes = changes.stream()
-                .map(change -> change.partition().equals(id) ? alter(change.proposal()) : new Outcome.Refused(false))
+                .map(change -> change.partition().equals(id) ? alter(change.proposal()) : new Result.Refused(false))
                 .toList();
         publish();
         return CompletableFuture.completedFuture(outcomes);
     }
 
-    private Outcome alter(IsrProposal proposal) {
+    private Result alter(IsrProposal proposal) {
         var before = current.metadata();
         if (!proposal.leaderEpoch().equals(before.leaderEpoch())
                 || proposal.partitionEpoch() != before.partitionEpoch()) {
-            return new Outcome.Refused(true);
+            return new Result.Refused(true);
         }
         var inSync = proposal.inSync().stream().map(IsrProposal.Member::id).toList();
         if (inSync.isEmpty()) {
-            return new Outcome.Refused(false); // The last complete replica stays.
+            return new Result.Refused(false); // The last complete replica stays.
         }
         // A leader that leaves hands over.
         boolean stays = current.leader().filter(inSync::contains).isPresent();
@@ -151,6 +151,6 @@ final class TestController implements IsrController {
                         inSync,
                         before.inSyncMin(),
                         before.brokers()));
-        return new Outcome.Altered(epoch, before.partitionEpoch() + 1);
+        return new Result.Altered(epoch, before.partitionEpoch() + 1);
     }
 }

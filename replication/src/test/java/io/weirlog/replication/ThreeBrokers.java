@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.OptionalLong;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -99,18 +99,20 @@ abstract class ThreeBrokers {
                 id,
                 disk.storage(),
                 new ReplicaManagerConfig(
-                                List.of(
-                                        DataDirectory.of(folder.resolve(id.toString())),
-                                        DataDirectory.of(folder.resolve(id + "-second"))),
-                                1,
-                                1024,
-                                new SyncConfig(1, true),
-                                1,
-                                Duration.ofMinutes(1),
-                                Duration.ofMillis(50),
-                                lagMax,
-                                Duration.ofSeconds(1),
-                                CleanerConfig.DEFAULTS, OptionalLong.empty(), new Room(id)),
+                        List.of(
+                                DataDirectory.of(folder.resolve(id.toString())),
+                                DataDirectory.of(folder.resolve(id + "-second"))),
+                        1,
+                        1024,
+                        new SyncConfig(1, true),
+                        1,
+                        Duration.ofMinutes(1),
+                        Duration.ofMillis(50),
+                        lagMax,
+                        Duration.ofSeconds(1),
+                        CleanerConfig.DEFAULTS,
+                        OptionalLong.empty(),
+                        new Room(id)),
                 clock(id),
                 transport,
                 changes -> (withoutController.contains(id) ? IsrController.NONE : controller()).alter(changes));

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Users, tokens, rules and quotas in the contract's words, and back.
+/// Converts users, tokens, rules and quotas to and from their protobuf messages.
 final class AccessProtos {
     private static final String OPERATION_PREFIX = "ACL_OPERATION_";
     private static final String RESOURCE_TYPE_PREFIX = "ACL_RESOURCE_TYPE_";

@@ -22,7 +22,11 @@ final class AvoidedAddresses {
         }
         var before = failures.get(address);
         var count = before == null ? 1 : before.count() + 1;
-        failures.put(address, new Failures(count, nowNanos + Duration.ofMillis(AVOIDED.millis(count - 1)).toNanos()));
+        failures.put(
+                address,
+                new Failures(
+                        count,
+                        nowNanos + Duration.ofMillis(AVOIDED.millis(count - 1)).toNanos()));
     }
 
     synchronized void reached(Address address) {

@@ -26,16 +26,16 @@ final class CommitQueue {
     record Request(List<CommitPosition> positions, long untilNanos, CompletableFuture<Void> done) {}
 
     /// What an answer means.
-    sealed interface Verdict {}
+    sealed interface Result {}
 
     /// These are over.
-    record Over(List<Request> requests, Optional<Problem> problem) implements Verdict {}
+    record Over(List<Request> requests, Optional<Problem> problem) implements Result {}
 
     /// Nothing is over: [#resume] after a while.
-    record Again(long delayMillis) implements Verdict {}
+    record Again(long delayMillis) implements Result {}
 
     /// The answer is none of what is under way.
-    record Nothing() implements Verdict {}
+    record Nothing() implements Result {}
 
     void add(Request request) {
         waiting.add(request);
@@ -65,7 +65,7 @@ final class CommitQueue {
     }
 
     /// @param jitter of [0, 1): spreads the retries of many clients
-    Verdict answered(Committed answer, long nowNanos, double jitter) {
+    Result answered(Committed answer, long nowNanos, double jitter) {
         if (underway.isEmpty() || answer.getCommitId() != lastId) {
             return new Nothing();
         }

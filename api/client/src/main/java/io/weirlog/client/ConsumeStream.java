@@ -5,7 +5,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ClientResponseObserver;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
@@ -20,7 +19,6 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// One `Consume` stream to one broker: what arrives waits in a queue until the consumer's thread takes it. The
 /// credit bounds the bytes that wait. What bounds the number of messages is that gRPC is asked for more only as
@@ -171,7 +169,6 @@ final class ConsumeStream {
             super.beforeStart(stream);
             stream.disableAutoRequestWithInitial(INBOUND_AHEAD);
         }
-
 
         @Override
         public void onNext(Framed<ConsumeResponse> message) {

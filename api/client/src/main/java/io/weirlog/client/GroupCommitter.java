@@ -1,7 +1,7 @@
 package io.weirlog.client;
 
-import io.weirlog.common.Futures;
 import io.grpc.Status;
+import io.weirlog.common.Futures;
 import io.weirlog.v1.CommitPosition;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -72,7 +71,9 @@ final class GroupCommitter {
         var begun = assignments.takeBegun();
         if (!begun.isEmpty()) {
             logFailure(commit(begun).whenComplete((nothing, failure) -> {
-                if (failure != null && Futures.cause(failure) instanceof WeirlogException known && ReconnectingStream.mayPass(known.problem(), 1)) {
+                if (failure != null
+                        && Futures.cause(failure) instanceof WeirlogException known
+                        && ReconnectingStream.mayPass(known.problem(), 1)) {
                     begunFailed = true;
                 }
             }));

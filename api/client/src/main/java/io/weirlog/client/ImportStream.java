@@ -3,9 +3,7 @@ package io.weirlog.client;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ClientResponseObserver;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProduceAppend;
@@ -19,7 +17,6 @@ import io.weirlog.wire.Payload;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// One `Produce` stream of a [PartitionImport]. What the broker says waits until it is taken: one answer for each
 /// batch, so there is never much of it.
@@ -87,8 +84,6 @@ final class ImportStream {
 
     /// On the network's threads.
     private final class Responses extends CallObserver<Framed<ProduceRequest>, ProduceResponse> {
-
-
 
         @Override
         public void onNext(ProduceResponse response) {

@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.weirlog.wire.ScramKeys;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -12,6 +11,7 @@ import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.PasswordMechanism;
+import io.weirlog.wire.ScramKeys;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

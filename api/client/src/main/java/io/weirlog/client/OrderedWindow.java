@@ -22,10 +22,6 @@ final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B
         super(sizeMax);
     }
 
-
-
-
-
     @Override
     public void sent(B batch) {
         Invariant.check(mayTakeNew(), "a batch was sent past the window of %s", sizeMax);
@@ -36,7 +32,6 @@ final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B
     public Optional<B> nextToResend() {
         return firstWaiting().map(entry -> entry.batch);
     }
-
 
     @Override
     public Optional<ProducerNumbers> numbers(B batch) {
@@ -109,7 +104,6 @@ final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B
         return rejected(batch);
     }
 
-
     @Override
     public boolean needsProducer() {
         return false;
@@ -129,11 +123,6 @@ final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B
     public void renounce() {
         // Nobody is told by the numbers of these.
     }
-
-
-
-
-
 
     static final class Entry<B> extends AbstractSendWindow.Entry<B> {
         private boolean overtaken;

@@ -1,9 +1,9 @@
 package io.weirlog.client;
 
-import io.weirlog.wire.ScramKeys;
 import com.google.protobuf.ByteString;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
+import io.weirlog.wire.ScramKeys;
 import java.nio.CharBuffer;
 import java.security.SecureRandom;
 import java.text.Normalizer;

@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.weirlog.common.Futures;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -11,6 +10,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.weirlog.common.Futures;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.wire.Problems;
@@ -94,7 +94,6 @@ final class PasswordLogin implements ClientInterceptor {
             session = Optional.empty();
         }
     }
-
 
     /// The trailers of a call. One that failed with its login has those of the login, in which the broker explains it.
     private static Metadata explained(

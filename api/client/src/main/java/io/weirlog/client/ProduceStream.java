@@ -5,7 +5,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ClientResponseObserver;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
@@ -25,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// One `Produce` stream to one broker. All but its callbacks belongs to the sender's thread.
 ///
@@ -281,7 +279,6 @@ final class ProduceStream {
             super.beforeStart(stream);
             stream.disableAutoRequestWithInitial(INBOUND_AHEAD);
         }
-
 
         @Override
         public void onNext(ProduceResponse response) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A consumer's stream through all its lives: opens it, and opens it again when it breaks or falls silent. Only
-/// [#interrupt] and [#send] may come from another thread than the consumer's.
+/// A consumer's stream. It is opened again when it breaks or falls silent. Only [#interrupt] and [#send] may be called
+/// by another thread than the consumer's.
 final class ReconnectingStream {
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingStream.class);
     /// How often to look whether the broker has fallen silent while nothing arrives.

@@ -152,13 +152,11 @@ final class RecordAccumulator {
         }
     }
 
-
     /// Makes batches no larger than a broker takes.
     void limitBatchBytes(int bytesMax) {
         toldBytesMax = Math.min(toldBytesMax, bytesMax);
         batchBytesMax = Math.min(options.batchBytes(), toldBytesMax);
     }
-
 
     /// Takes no record and keeps no memory any more; returns all lanes, whose waiting batches the caller must fail.
     List<PartitionLane> end() {

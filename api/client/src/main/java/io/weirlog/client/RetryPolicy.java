@@ -1,7 +1,7 @@
 package io.weirlog.client;
 
-import io.weirlog.common.Backoff;
 import io.grpc.Status;
+import io.weirlog.common.Backoff;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;

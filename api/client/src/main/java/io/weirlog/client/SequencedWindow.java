@@ -39,15 +39,9 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
         this.recordCount = recordCount;
     }
 
-
-
-
     @Override
     public boolean mayTakeNew() {
-        return producer.isPresent()
-                && !gap
-                && !renounced
-                && super.mayTakeNew();
+        return producer.isPresent() && !gap && !renounced && super.mayTakeNew();
     }
 
     @Override
@@ -67,7 +61,6 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
     public Optional<B> nextToResend() {
         return firstWaiting().filter(entry -> !entry.stranded).map(entry -> entry.batch);
     }
-
 
     @Override
     public Optional<ProducerNumbers> numbers(B batch) {
@@ -135,7 +128,6 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
         return waits(entry);
     }
 
-
     private List<Ended<B>> giveUp(Entry<B> entry) {
         if (!entry.uncertain) {
             if (entry.nextSequence() == nextSequence && !entry.stranded) {
@@ -196,10 +188,6 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
         }
         return ended;
     }
-
-
-
-
 
     static final class Entry<B> extends AbstractSendWindow.Entry<B> {
         private final int records;

@@ -53,7 +53,6 @@ final class TopicMetadata {
         return name;
     }
 
-
     /// The same as requests carry it.
     ByteString idBytes() {
         return idBytes;

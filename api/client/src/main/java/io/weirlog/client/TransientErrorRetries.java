@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// When a broker is asked to try again with partitions that are in trouble which may pass.
+/// Schedules the retries of partitions with transient errors.
 final class TransientErrorRetries {
     private final Map<PartitionReading, Long> resumeAtNanos = new HashMap<>();
     private final long patienceNanos;

@@ -9,6 +9,17 @@
 ///
 /// Offsets are plain `long` here and never negative: one object per record more would cost users more than it protects.
 /// The record format knows null keys, values and header values, so these alone are `@Nullable`.
+///
+/// The package is flat so that its internals need not be public. The implementation of each public type:
+///
+/// | Public type | Begin with | Then |
+/// |---|---|---|
+/// | [WeirlogClient] | `Connections` | `UnaryCalls`, `RetryPolicy`, `MetadataCache`, `ClientLogin` |
+/// | [Producer] | `StreamProducer` | `RecordAccumulator`, `Sender`, `SendWindow`, `ProduceStream` |
+/// | [Consumer] | `RoutedConsumer` | `StreamConsumer`, `ConsumeSession`, `PartitionReader`, `ReconnectingStream` |
+/// | [GroupConsumer] | `StreamGroupConsumer` | `GroupSession`, `GroupAssignments`, `GroupCommitter` |
+/// | [TransactionalProducer] | `TransactionSession` | `TransactionCoordinator`, `OpenTransaction` |
+/// | [Admin], [Groups], [Access] | `UnaryCalls` | `LeaderCalls`, `ToProto`, `FromProto` |
 @NullMarked
 package io.weirlog.client;
 

@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.weirlog.wire.ScramKeys;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.grpc.Metadata;
@@ -17,6 +16,7 @@ import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
+import io.weirlog.wire.ScramKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -32,7 +32,17 @@ class InternalTopicRulesTest {
     private MetadataState state = MetadataState.EMPTY;
 
     private void register(int id, String rack, boolean fenced) {
-        state = state.evolve(new MetadataEvent.BrokerRegistered(new BrokerImage(new BrokerId(id), new BrokerEpoch(id), Optional.of(rack), Map.of(), fenced, false, new UUID(2, id), List.of(), FeatureRange.SUPPORTED, Optional.empty())));
+        state = state.evolve(new MetadataEvent.BrokerRegistered(new BrokerImage(
+                new BrokerId(id),
+                new BrokerEpoch(id),
+                Optional.of(rack),
+                Map.of(),
+                fenced,
+                false,
+                new UUID(2, id),
+                List.of(),
+                FeatureRange.SUPPORTED,
+                Optional.empty())));
     }
 
     private static List<BrokerId> brokers(int count) {

@@ -93,7 +93,9 @@ public final class LedPartition implements AutoCloseable {
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
+                        CleanerConfig.DEFAULTS,
+                        OptionalLong.empty(),
+                        DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);

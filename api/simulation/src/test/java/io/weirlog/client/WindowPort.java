@@ -34,7 +34,7 @@ public final class WindowPort<B> {
     }
 
     public boolean holds(B batch) {
-        return window.onItsWay().contains(batch) || window.waiting().contains(batch);
+        return window.inFlight().contains(batch) || window.waiting().contains(batch);
     }
 
     public boolean needsProducer() {

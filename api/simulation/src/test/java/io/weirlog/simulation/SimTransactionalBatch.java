@@ -62,19 +62,29 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
     }
 
     private AppendCommand command(SimLife life, ByteBuffer copy, Consumer<Result<Boolean>> answer) {
-        return new AppendCommand(Payload.of(copy), content.records, Acks.ALL, Optional.empty(), Optional.empty(), false, (cluster.world.nowMicros() + 400_000 + process.random.nextInt(2_000_000)) * 1000, result -> {
+        return new AppendCommand(
+                Payload.of(copy),
+                content.records,
+                Acks.ALL,
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                (cluster.world.nowMicros() + 400_000 + process.random.nextInt(2_000_000)) * 1000,
+                result -> {
                     if (life.isAlive()) {
                         var _ = judge(life, result)
                                 .thenAccept(outcome ->
                                         cluster.world.after(cluster.network.delay(), () -> answer.accept(outcome)));
                     }
-                }, Optional.of(GatePort.of(
+                },
+                Optional.of(GatePort.of(
                         cluster.transactions.confirmations(life, transaction),
                         transaction.id,
                         transaction.producer.id(),
                         transaction.producer.epoch(),
                         partition,
-                        transaction.rises)), false);
+                        transaction.rises)),
+                false);
     }
 
     private CompletableFuture<Result<Boolean>> judge(SimLife life, AppendResult result) {

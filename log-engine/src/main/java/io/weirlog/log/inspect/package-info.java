@@ -1,4 +1,4 @@
-/// Looks into logs that nobody has open: what is in their files, and whether it is right. Only ever reads.
+/// Reads and verifies the files of logs that are not open; it never writes. Begin with [LogFiles] and [LogVerifier].
 @NullMarked
 package io.weirlog.log.inspect;
 

@@ -121,7 +121,6 @@ public interface Storage {
         return Optional.empty();
     }
 
-
     interface FileSystemSync extends Closeable {
         /// Makes all bytes, sizes and names durable that there were before the call. After an exception nothing is
         /// known of any of them, and no later call says anything about these.

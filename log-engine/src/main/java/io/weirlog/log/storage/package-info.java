@@ -1,8 +1,5 @@
-/// The disk, as far as a log needs one.
-///
-/// [io.weirlog.log.storage.Storage] is the port, [io.weirlog.log.storage.FileStorage] the real disk behind it. Tests
-/// put
-/// a disk behind it that fails.
+/// The file operations that a log needs. Begin with [Storage], the port. [FileStorage] implements it on the real disk,
+/// and tests implement it with a disk that fails.
 @NullMarked
 package io.weirlog.log.storage;
 

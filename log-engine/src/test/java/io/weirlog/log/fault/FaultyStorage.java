@@ -193,8 +193,6 @@ public final class FaultyStorage implements Storage {
         pendingNames.clear();
     }
 
-
-
     private Optional<Node> find(Path path) {
         Node node = root;
         // Splitting the text costs far less than iterating over the path.

@@ -1,5 +1,5 @@
-/// Who may do what: users' credentials, tokens, rules and quotas, as the metadata keep them, and the decision that
-/// follows from the rules. Kafka's model and words, so that its tools and its users' habits carry over.
+/// Users' credentials, tokens, rules and quotas, in Kafka's model and terms. Begin with [AccessImage], which holds
+/// them, and [AccessDecisions], which authorizes a request.
 @NullMarked
 package io.weirlog.metadata.access;
 

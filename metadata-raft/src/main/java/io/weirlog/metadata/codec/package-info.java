@@ -1,4 +1,4 @@
-/// The metadata as bytes: commands in the log, answers, snapshots; and files that appear whole or not at all.
+/// Encodes the metadata as bytes. Begin with [CommandCodec] for entries of the log, and [SnapshotCodec] for the state.
 @NullMarked
 package io.weirlog.metadata.codec;
 

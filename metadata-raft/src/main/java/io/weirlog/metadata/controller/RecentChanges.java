@@ -61,7 +61,6 @@ public final class RecentChanges {
         return Math.max(1, led.size());
     }
 
-
     /// For a follower that has everything up to `known`.
     public Next next(long known) {
         // A controller that is behind its follower has nothing for it until it has caught up.

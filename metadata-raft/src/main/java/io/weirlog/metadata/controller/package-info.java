@@ -1,5 +1,5 @@
-/// What the active controller decides beside the metadata machine: which brokers live, and what followers of the
-/// metadata are sent. Pure: events and times in, effects out.
+/// The active controller's decisions outside the state machine: fencing brokers, balancing leaders, and moving replicas
+/// off slow disks. Pure: events and times go in, effects come out. Begin with [BrokerLiveness].
 @NullMarked
 package io.weirlog.metadata.controller;
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Gathers all that is wrong with one command, so that its sender can mend everything at once.
+/// Collects all problems of one command, so that the sender can correct them at once.
 ///
 /// What is written here becomes a part of the state. Numbers are put into it by `%s`: `%d` takes the digits of the
 /// machine's language, in which voters may differ.

@@ -20,9 +20,9 @@ import java.util.Set;
 final class ElectionRules {
     private ElectionRules() {}
 
-    private record Verdict(Optional<MetadataEvent.PartitionChanged> event, ElectionResult result) {
-        static Verdict unchanged(ElectionResult result) {
-            return new Verdict(Optional.empty(), result);
+    private record Result(Optional<MetadataEvent.PartitionChanged> event, ElectionResult result) {
+        static Result unchanged(ElectionResult result) {
+            return new Result(Optional.empty(), result);
         }
     }
 
@@ -50,12 +50,12 @@ final class ElectionRules {
         return new Decision(events, new MetadataReply.LeadersElected(results, state.index()));
     }
 
-    private static Verdict decide(
+    private static Result decide(
             MetadataState state, ElectionKind kind, TopicPartition id, Optional<BrokerId> candidate) {
         var topic = state.topics().byId(id.topicId());
         var partition = topic.flatMap(known -> known.partition(id.partition()));
         if (topic.isEmpty() || partition.isEmpty()) {
-            return Verdict.unchanged(ElectionResult.UNKNOWN_PARTITION);
+            return Result.unchanged(ElectionResult.UNKNOWN_PARTITION);
         }
         return switch (kind) {
             case PREFERRED -> preferred(state, topic.get(), partition.get());
@@ -64,30 +64,30 @@ final class ElectionRules {
     }
 
     /// Once the leader may not go on, the first in-sync replica in the order of preference leads.
-    private static Verdict preferred(MetadataState state, TopicImage topic, PartitionImage partition) {
+    private static Result preferred(MetadataState state, TopicImage topic, PartitionImage partition) {
         var preferred = partition.replicas().getFirst();
         if (partition.leader().equals(Optional.of(preferred))) {
-            return Verdict.unchanged(ElectionResult.LEADS_ALREADY);
+            return Result.unchanged(ElectionResult.LEADS_ALREADY);
         }
         if (!partition.inSyncReplicas().contains(preferred) || !state.isServing(preferred)) {
-            return Verdict.unchanged(ElectionResult.NOT_AVAILABLE);
+            return Result.unchanged(ElectionResult.NOT_AVAILABLE);
         }
         var leader = partition.leader().map(Set::of).orElseGet(Set::of);
-        return new Verdict(
+        return new Result(
                 new PartitionChange(state, topic, ElectionReason.PREFERRED, Losses.ofLeadership(leader)).of(partition),
                 ElectionResult.ELECTED);
     }
 
     /// A candidate that is gone by now is not replaced by another one, which may have less: the logs are to be
     /// compared again.
-    private static Verdict unclean(
+    private static Result unclean(
             MetadataState state, TopicImage topic, PartitionImage partition, Optional<BrokerId> candidate) {
         if (partition.leader().isPresent()) {
-            return Verdict.unchanged(ElectionResult.LEADS_ALREADY);
+            return Result.unchanged(ElectionResult.LEADS_ALREADY);
         }
         var event = PartitionChange.uncleanElection(state, topic, candidate).of(partition);
         return event.isPresent()
-                ? new Verdict(event, ElectionResult.ELECTED)
-                : Verdict.unchanged(ElectionResult.NOT_AVAILABLE);
+                ? new Result(event, ElectionResult.ELECTED)
+                : Result.unchanged(ElectionResult.NOT_AVAILABLE);
     }
 }

@@ -21,9 +21,9 @@ import java.util.Set;
 final class IsrRules {
     private IsrRules() {}
 
-    private record Verdict(Optional<MetadataEvent.PartitionChanged> event, IsrResult result) {
-        static Verdict refused(Reason reason) {
-            return new Verdict(Optional.empty(), new IsrResult.Refused(reason));
+    private record Result(Optional<MetadataEvent.PartitionChanged> event, IsrResult result) {
+        static Result refused(Reason reason) {
+            return new Result(Optional.empty(), new IsrResult.Refused(reason));
         }
     }
 
@@ -51,17 +51,17 @@ final class IsrRules {
         });
     }
 
-    private static Verdict decide(MetadataState state, BrokerId leader, IsrChange change) {
+    private static Result decide(MetadataState state, BrokerId leader, IsrChange change) {
         var topic = state.topics().byId(change.partition().topicId());
         var partition =
                 topic.flatMap(found -> found.partition(change.partition().partition()));
         if (topic.isEmpty() || partition.isEmpty()) {
-            return Verdict.refused(Reason.UNKNOWN_PARTITION);
+            return Result.refused(Reason.UNKNOWN_PARTITION);
         }
         return decide(state, leader, change, topic.get(), partition.get());
     }
 
-    private static Verdict decide(
+    private static Result decide(
             MetadataState state, BrokerId broker, IsrChange change, TopicImage topic, PartitionImage before) {
         boolean stays = change.inSync().stream().anyMatch(member -> member.id().equals(broker));
         return stays ? lead(state, broker, change, topic, before) : leave(state, broker, change, topic, before);
@@ -70,25 +70,25 @@ final class IsrRules {
     /// A replica whose log has failed takes itself out of the in-sync and the eligible set, and hands over if it
     /// leads: it asks for the set as it is, without itself. The last one that has all that was acknowledged stays
     /// what it is, for the records are nowhere else.
-    private static Verdict leave(
+    private static Result leave(
             MetadataState state, BrokerId replica, IsrChange change, TopicImage topic, PartitionImage before) {
         if (!before.replicas().contains(replica)) {
-            return Verdict.refused(Reason.INVALID_IN_SYNC_SET);
+            return Result.refused(Reason.INVALID_IN_SYNC_SET);
         }
         if (!before.leaderEpoch().equals(change.leaderEpoch())) {
-            return Verdict.refused(Reason.STALE_LEADER_EPOCH);
+            return Result.refused(Reason.STALE_LEADER_EPOCH);
         }
         var others = without(replica, before.inSyncReplicas());
         var eligible = without(replica, before.eligibleLeaderReplicas());
         if (others.equals(before.inSyncReplicas()) && eligible.equals(before.eligibleLeaderReplicas())) {
-            return new Verdict(Optional.empty(), altered(before));
+            return new Result(Optional.empty(), altered(before));
         }
         if (before.partitionEpoch() != change.partitionEpoch()) {
-            return Verdict.refused(Reason.STALE_PARTITION_EPOCH);
+            return Result.refused(Reason.STALE_PARTITION_EPOCH);
         }
         var wanted = change.inSync().stream().map(IsrChange.Member::id).toList();
         if (!new HashSet<>(wanted).equals(new HashSet<>(others)) || (others.isEmpty() && eligible.isEmpty())) {
-            return Verdict.refused(Reason.INVALID_IN_SYNC_SET);
+            return Result.refused(Reason.INVALID_IN_SYNC_SET);
         }
         var event = new PartitionChange(state, topic, ElectionReason.LEADER_GONE, Losses.ofFailedLog(replica))
                 .of(before, others);
@@ -99,7 +99,7 @@ final class IsrRules {
                 || event.flatMap(MetadataEvent.PartitionChanged::election)
                         .filter(election -> !election.clean())
                         .isPresent();
-        return unclean ? Verdict.refused(Reason.INVALID_IN_SYNC_SET) : new Verdict(event, altered(after));
+        return unclean ? Result.refused(Reason.INVALID_IN_SYNC_SET) : new Result(event, altered(after));
     }
 
     private static List<BrokerId> without(BrokerId replica, List<BrokerId> replicas) {
@@ -108,31 +108,31 @@ final class IsrRules {
 
     /// An identical retry succeeds even though the partition epoch has moved on (R9, KAFKA-14144): the set is
     /// what the leader of this epoch wants it to be.
-    private static Verdict lead(
+    private static Result lead(
             MetadataState state, BrokerId leader, IsrChange change, TopicImage topic, PartitionImage before) {
         if (!before.leader().equals(Optional.of(leader))) {
-            return Verdict.refused(Reason.NOT_LEADER);
+            return Result.refused(Reason.NOT_LEADER);
         }
         if (!before.leaderEpoch().equals(change.leaderEpoch())) {
-            return Verdict.refused(Reason.STALE_LEADER_EPOCH);
+            return Result.refused(Reason.STALE_LEADER_EPOCH);
         }
         var wanted = change.inSync().stream().map(IsrChange.Member::id).toList();
         var distinct = Set.copyOf(wanted);
         if (distinct.size() != wanted.size() || !before.replicas().containsAll(wanted) || !wanted.contains(leader)) {
-            return Verdict.refused(Reason.INVALID_IN_SYNC_SET);
+            return Result.refused(Reason.INVALID_IN_SYNC_SET);
         }
         if (distinct.equals(new HashSet<>(before.inSyncReplicas()))) {
-            return new Verdict(Optional.empty(), altered(before));
+            return new Result(Optional.empty(), altered(before));
         }
         if (before.partitionEpoch() != change.partitionEpoch()) {
-            return Verdict.refused(Reason.STALE_PARTITION_EPOCH);
+            return Result.refused(Reason.STALE_PARTITION_EPOCH);
         }
         if (!change.inSync().stream().allMatch(member -> isEligible(state, before, member))) {
-            return Verdict.refused(Reason.INELIGIBLE_REPLICA);
+            return Result.refused(Reason.INELIGIBLE_REPLICA);
         }
         // If the leader is draining, it hands over to whoever joins.
         var event = new PartitionChange(state, topic, ElectionReason.DRAINING, Losses.NONE).of(before, wanted);
-        return new Verdict(
+        return new Result(
                 event,
                 altered(event.map(MetadataEvent.PartitionChanged::partition).orElse(before)));
     }

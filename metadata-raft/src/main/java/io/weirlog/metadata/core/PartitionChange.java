@@ -68,7 +68,7 @@ final class PartitionChange {
         }
     }
 
-    private record Outcome(List<BrokerId> inSync, List<BrokerId> eligible, Optional<BrokerId> leader, boolean clean) {}
+    private record Result(List<BrokerId> inSync, List<BrokerId> eligible, Optional<BrokerId> leader, boolean clean) {}
 
     PartitionChange(MetadataState state, TopicImage topic, ElectionReason reason, Losses losses) {
         this(state, topic, reason, losses, Optional.empty());
@@ -149,7 +149,7 @@ final class PartitionChange {
                 : before.cleanSince().or(() -> Optional.of(before.leaderEpoch()));
     }
 
-    private Outcome outcome(PartitionImage before, Layout layout, List<BrokerId> wanted) {
+    private Result outcome(PartitionImage before, Layout layout, List<BrokerId> wanted) {
         var complete = complete(before, layout);
         var inSync = filter(layout, replica -> wanted.contains(replica) && mayStay(before, replica, complete));
         var live = inSync.stream().filter(state::isLive).toList();
@@ -165,17 +165,17 @@ final class PartitionChange {
         }
         var unclean = chooseUnclean(layout);
         if (unclean.isPresent()) {
-            return new Outcome(List.of(unclean.get()), List.of(), unclean, false);
+            return new Result(List.of(unclean.get()), List.of(), unclean, false);
         }
         var last = inSync.isEmpty() ? complete.stream().limit(1).toList() : inSync;
         return outcome(layout, last, complete, Optional.empty());
     }
 
-    private Outcome outcome(Layout layout, List<BrokerId> inSync, List<BrokerId> complete, Optional<BrokerId> leader) {
+    private Result outcome(Layout layout, List<BrokerId> inSync, List<BrokerId> complete, Optional<BrokerId> leader) {
         var eligible = inSync.size() >= rules.minInSync(layout.settled().size())
                 ? List.<BrokerId>of()
                 : complete.stream().filter(replica -> !inSync.contains(replica)).toList();
-        return new Outcome(inSync, eligible, leader, true);
+        return new Result(inSync, eligible, leader, true);
     }
 
     /// A replica that is still being added may have no record at all: only who asks for a leader at any price gets

@@ -3,7 +3,7 @@ package io.weirlog.metadata.core;
 import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
 import io.weirlog.metadata.image.BrokerImage;
 
-/// How a broker's former life ended, as far as its next one can tell: what its replicas may have lost by it (R10).
+/// The way a broker's previous run ended. It determines what the broker's replicas may have lost (R10).
 enum PreviousShutdown {
     /// Nothing that was written is gone: everything was flushed, or the machine went on and kept what was not.
     CLEAN,

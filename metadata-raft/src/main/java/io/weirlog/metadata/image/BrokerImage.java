@@ -36,7 +36,6 @@ public record BrokerImage(
         endpoints = Collections.unmodifiableMap(new TreeMap<>(endpoints));
     }
 
-
     /// This registration with another standing.
     public BrokerImage with(boolean nowFenced, boolean nowDraining) {
         return new BrokerImage(

@@ -1,3 +1,4 @@
+/// Immutable values that describe brokers, controllers, topics and partitions. Begin with [PartitionImage].
 @NullMarked
 package io.weirlog.metadata.image;
 

@@ -2,11 +2,8 @@ package io.weirlog.metadata.inspect;
 
 import io.weirlog.common.DirectoryLock;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /// Keeps a node from starting while its metadata are changed.
 final class StoppedNode {
@@ -33,5 +30,4 @@ final class StoppedNode {
             return change.make(metadata);
         }
     }
-
 }

@@ -1,5 +1,5 @@
-/// Looks into a node's metadata folder without a running quorum, and mends what can be mended. It reads only, but
-/// for [io.weirlog.metadata.inspect.RaftLogRepair].
+/// Reads a node's metadata directory without a running quorum. Begin with [MetadataFiles]. Only [RaftLogRepair] and
+/// [SoleVoter] write.
 @NullMarked
 package io.weirlog.metadata.inspect;
 

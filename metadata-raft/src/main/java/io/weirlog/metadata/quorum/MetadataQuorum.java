@@ -21,6 +21,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.ratis.NodeListener;
 import io.weirlog.metadata.ratis.RatisNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -193,7 +194,7 @@ public final class MetadataQuorum implements AutoCloseable {
         executor.shutdown();
         try {
             folder.close();
-        } catch (IOException e) {
+        } catch (UncheckedIOException e) {
             LOG.warn("the metadata folder's lock did not close", e);
         }
     }

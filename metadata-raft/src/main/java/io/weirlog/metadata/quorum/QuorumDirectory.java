@@ -1,7 +1,7 @@
 package io.weirlog.metadata.quorum;
 
-import io.weirlog.common.DirectoryLock;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.DirectoryLock;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
@@ -9,14 +9,11 @@ import io.weirlog.metadata.QuorumStartException.Reason;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.quorum.VoterIdentity.Membership;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/// The quorum's folder: locked for one process, and certain to be this node's.
+/// The quorum's directory. Opening it takes its lock and checks that it belongs to this node.
 ///
 /// ```
 /// <directory>/lock        held while the quorum runs
@@ -37,11 +34,12 @@ final class QuorumDirectory implements AutoCloseable {
     static QuorumDirectory open(QuorumConfig config) throws QuorumStartException {
         try {
             Files.createDirectories(config.directory());
-            var folder = new QuorumDirectory(config, new DirectoryLock(config.directory().resolve("lock")));
- try {
- if (!folder.lock.tryAcquire()) {
- throw folder.refused(Reason.FOLDER_IN_USE, "is in use by another process", "");
-}
+            var folder = new QuorumDirectory(
+                    config, new DirectoryLock(config.directory().resolve("lock")));
+            try {
+                if (!folder.lock.tryAcquire()) {
+                    throw folder.refused(Reason.FOLDER_IN_USE, "is in use by another process", "");
+                }
                 folder.checkIdentity();
             } catch (IOException | QuorumStartException e) {
                 folder.close();
@@ -108,7 +106,6 @@ final class QuorumDirectory implements AutoCloseable {
     private Path identityFile() {
         return config.directory().resolve("identity");
     }
-
 
     private void checkIdentity() throws IOException, QuorumStartException {
         if (!Files.exists(identityFile())) {

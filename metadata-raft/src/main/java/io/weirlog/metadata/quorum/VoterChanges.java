@@ -7,7 +7,7 @@ import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumDescription;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.VoterRules;
-import io.weirlog.metadata.VoterRules.Verdict;
+import io.weirlog.metadata.VoterRules.Result;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.ratis.RatisNode;
 import java.time.Duration;
@@ -36,9 +36,9 @@ final class VoterChanges {
 
     CompletableFuture<MembershipResult> add(BrokerId id, Endpoint endpoint) {
         return alone(quorum -> switch (VoterRules.add(quorum, id, endpoint)) {
-            case Verdict.Already() -> done(quorum);
-            case Verdict.Forbidden(var reason, var message) -> refused(reason, message);
-            case Verdict.Allowed() -> {
+            case Result.Already() -> done(quorum);
+            case Result.Forbidden(var reason, var message) -> refused(reason, message);
+            case Result.Allowed() -> {
                 var next = new ArrayList<>(voters(quorum));
                 next.add(new QuorumConfig.Voter(id, endpoint));
                 yield node.setVoters(voters(quorum), next);
@@ -48,9 +48,9 @@ final class VoterChanges {
 
     CompletableFuture<MembershipResult> remove(BrokerId id) {
         return alone(quorum -> switch (VoterRules.remove(quorum, id)) {
-            case Verdict.Already() -> done(quorum);
-            case Verdict.Forbidden(var reason, var message) -> refused(reason, message);
-            case Verdict.Allowed() ->
+            case Result.Already() -> done(quorum);
+            case Result.Forbidden(var reason, var message) -> refused(reason, message);
+            case Result.Allowed() ->
                 id.equals(quorum.self())
                         ? handOver(quorum)
                         : node.setVoters(

@@ -32,7 +32,17 @@ import org.junit.jupiter.api.Test;
 
 class EventCodecTest {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
-    private static final BrokerImage BROKER = new BrokerImage(new BrokerId(3), new BrokerEpoch(4), Optional.of("rack"), Map.of("client", new Endpoint("host", 5)), true, true, new UUID(6, 7), List.of(new UUID(8, 9)), new FeatureRange(1, 2), Optional.empty());
+    private static final BrokerImage BROKER = new BrokerImage(
+            new BrokerId(3),
+            new BrokerEpoch(4),
+            Optional.of("rack"),
+            Map.of("client", new Endpoint("host", 5)),
+            true,
+            true,
+            new UUID(6, 7),
+            List.of(new UUID(8, 9)),
+            new FeatureRange(1, 2),
+            Optional.empty());
     private static final PartitionImage PARTITION = new PartitionImage(
             0,
             List.of(new BrokerId(3), new BrokerId(4)),

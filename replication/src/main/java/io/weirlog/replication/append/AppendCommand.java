@@ -49,7 +49,17 @@ public record AppendCommand(
             Optional<Offset> expectedBaseOffset,
             long deadlineNanos,
             Consumer<AppendResult> completion) {
-        this(batch, offsetCount, acks, expectedBaseOffset, Optional.empty(), false, deadlineNanos, completion, Optional.empty(), false);
+        this(
+                batch,
+                offsetCount,
+                acks,
+                expectedBaseOffset,
+                Optional.empty(),
+                false,
+                deadlineNanos,
+                completion,
+                Optional.empty(),
+                false);
     }
 
     /// The same, whose transaction is known to be open.

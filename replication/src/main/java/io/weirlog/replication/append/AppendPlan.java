@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What becomes of the appends of one turn: which are to be written, in this order, and which were before.
+/// The appends of one turn that passed the checks: those to write, in order, and those that are repetitions.
 ///
 /// @param importing whether the log takes nothing else than imported batches, so that no transaction begins
 /// @param accepted to be written

@@ -86,12 +86,12 @@ public final class LeaderTransactions {
     public void admit(
             AppendCommand command,
             InTransaction transaction,
-            AppendPlan admitted,
+            AppendPlan plan,
             ProducerAdmission admission,
             Optional<AppendRefusal> obstacle) {
         switch (transaction) {
             case MarkerAppend marker -> {
-                admitted.admit(command, marker, admission, obstacle);
+                plan.admit(command, marker, admission, obstacle);
                 claims.remove(marker.marker().producerId());
                 askAnew(marker);
             }
@@ -102,7 +102,7 @@ public final class LeaderTransactions {
                 } else if (obstacle.isEmpty() && hasUnconfirmedClaim(command, admission)) {
                     hold(command, new Line(header(command).producerId()));
                 } else if (!begins(command, admission)) {
-                    admitted.admit(command, admission, obstacle);
+                    plan.admit(command, admission, obstacle);
                 } else if (obstacle.isPresent()) {
                     command.refuse(obstacle.get());
                 } else if (!admission.hasRoomForTransactions()) {

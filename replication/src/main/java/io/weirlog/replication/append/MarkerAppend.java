@@ -24,7 +24,17 @@ public final class MarkerAppend implements InTransaction, Consumer<AppendResult>
     }
 
     public AppendCommand command(long wallMillis, long deadlineNanos) {
-        return new AppendCommand(Payload.of(marker.encode(wallMillis)), 1, Acks.ALL, Optional.empty(), Optional.empty(), false, deadlineNanos, this, Optional.of(this), false);
+        return new AppendCommand(
+                Payload.of(marker.encode(wallMillis)),
+                1,
+                Acks.ALL,
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                deadlineNanos,
+                this,
+                Optional.of(this),
+                false);
     }
 
     public CompletableFuture<MarkerAppendResult> outcome() {

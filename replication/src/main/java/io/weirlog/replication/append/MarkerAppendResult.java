@@ -2,7 +2,7 @@ package io.weirlog.replication.append;
 
 import io.weirlog.common.Offset;
 
-/// What became of a transaction marker. The first four are final, and committed: no change of leaders takes them back.
+/// The result of appending a transaction marker. The first four are final and committed: no leader change undoes them.
 public sealed interface MarkerAppendResult {
     record Written(Offset offset) implements MarkerAppendResult {}
 

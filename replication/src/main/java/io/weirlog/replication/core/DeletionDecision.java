@@ -3,7 +3,7 @@ package io.weirlog.replication.core;
 import io.weirlog.common.Offset;
 import java.util.Optional;
 
-/// What a leader makes of the wish that the records before an offset be deleted.
+/// A leader's decision on a request to delete the records before an offset.
 public sealed interface DeletionDecision {
     /// They may go: the log is to begin at `start`, durably, and then [LeaderEvent.LogStartMoved] tells the followers.
     record Delete(Offset start) implements DeletionDecision {}

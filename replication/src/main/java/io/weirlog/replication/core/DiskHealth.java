@@ -46,8 +46,8 @@ public final class DiskHealth {
     }
 
     /// @param delayMillis the longest wait lately
-    public record Verdict(State state, long delayMillis) {
-        public static final Verdict PROMPT = new Verdict(State.PROMPT, 0);
+    public record Result(State state, long delayMillis) {
+        public static final Result PROMPT = new Result(State.PROMPT, 0);
 
         /// Whether the disk has missed a deadline and is not trusted again yet.
         public boolean isFailed() {
@@ -60,7 +60,7 @@ public final class DiskHealth {
     }
 
     /// @param waitMillis of the oldest operation in flight; 0 if there is none
-    public Verdict step(long nowMillis, long waitMillis) {
+    public Result step(long nowMillis, long waitMillis) {
         if (nowMillis - periodMillis >= HOLD_TIMEOUTS * timeoutMillis) {
             periodMillis = nowMillis;
             formerLongestMillis = longestMillis;
@@ -73,11 +73,11 @@ public final class DiskHealth {
         long quietMillis = overdueMillis.isPresent() ? nowMillis - overdueMillis.getAsLong() : Long.MAX_VALUE;
         if (quietMillis < holdMillis()) {
             state = quietMillis < LATE_MILLIS_MIN ? State.LATE : State.RECOVERING;
-            return new Verdict(state, episodeMillis);
+            return new Result(state, episodeMillis);
         }
         long delayMillis = Math.max(longestMillis, formerLongestMillis);
         state = delayMillis >= timeoutMillis / SLOW_SHARE ? State.SLOW : State.PROMPT;
-        return state == State.SLOW ? new Verdict(state, delayMillis) : Verdict.PROMPT;
+        return state == State.SLOW ? new Result(state, delayMillis) : Result.PROMPT;
     }
 
     private void overdue(long nowMillis, long waitMillis) {

@@ -47,7 +47,7 @@ public class FollowerPartition {
     /// What stays the same while a follower follows.
     ///
     /// @param retryMillis how long to wait after a refusal
-    public record Terms(LeaderEpoch leaderEpoch, BrokerEpoch brokerEpoch, Durability durability, long retryMillis) {}
+    public record Options(LeaderEpoch leaderEpoch, BrokerEpoch brokerEpoch, Durability durability, long retryMillis) {}
 
     private static final long SILENCE_MILLIS_MAX = 5_000;
     /// Twice as long each time: up to 80 s.
@@ -63,7 +63,7 @@ public class FollowerPartition {
         KEEPING
     }
 
-    private final Terms terms;
+    private final Options options;
     private final LogOutline log;
     private final CommittedRecords committed;
     private State state = State.DISCONNECTED;
@@ -83,8 +83,8 @@ public class FollowerPartition {
     /// @param knownHighWatermark of the former role, or from the checkpoint
     /// @param lastSession of all that this broker has opened for the partition
     public FollowerPartition(
-            Terms terms, LogOutline log, Offset knownHighWatermark, StreamSession lastSession, long nowMillis) {
-        this.terms = terms;
+            Options options, LogOutline log, Offset knownHighWatermark, StreamSession lastSession, long nowMillis) {
+        this.options = options;
         this.log = log;
         this.committed = new CommittedRecords(log);
         this.session = lastSession;
@@ -94,7 +94,6 @@ public class FollowerPartition {
         this.leader = new LeaderMessage.Progress(Offset.ZERO, Offset.ZERO);
         this.acknowledged = Offset.ZERO;
     }
-
 
     public Offset highWatermark() {
         return highWatermark;
@@ -185,8 +184,8 @@ public class FollowerPartition {
         session = session.next();
         effects.add(new FollowerEffect.Send(new FollowerMessage.Open(
                 session,
-                terms.leaderEpoch(),
-                terms.brokerEpoch(),
+                options.leaderEpoch(),
+                options.brokerEpoch(),
                 log.latestEpoch(),
                 log.end(),
                 log.droppedDeletesEnd())));
@@ -277,7 +276,7 @@ public class FollowerPartition {
             do {
                 var batch = RecordBatch.parse(rest);
                 if (batch.baseOffset() < expected
-                        || batch.leaderEpoch() > terms.leaderEpoch().value()) {
+                        || batch.leaderEpoch() > options.leaderEpoch().value()) {
                     return false;
                 }
                 expected = batch.nextOffset();
@@ -290,7 +289,7 @@ public class FollowerPartition {
     }
 
     private void onAppended(List<FollowerEffect> effects) {
-        if (terms.durability() == Durability.FSYNC) {
+        if (options.durability() == Durability.FSYNC) {
             effects.add(new FollowerEffect.SyncLog());
         }
         acknowledge(effects);
@@ -300,7 +299,7 @@ public class FollowerPartition {
     }
 
     Offset safeEnd() {
-        return switch (terms.durability()) {
+        return switch (options.durability()) {
             case FSYNC -> earlier(log.syncedEnd(), log.end());
             case PAGE_CACHE -> log.end();
         };
@@ -346,7 +345,7 @@ public class FollowerPartition {
     private void onTick(long now, List<FollowerEffect> effects) {
         Invariant.check(now >= nowMillis, "time goes back from %s to %s", nowMillis, now);
         nowMillis = now;
-        if (state == State.WAITING && now - waitingSinceMillis >= terms.retryMillis()) {
+        if (state == State.WAITING && now - waitingSinceMillis >= options.retryMillis()) {
             open(effects);
         } else if (now - heardMillis >= silenceMillisMax()) {
             onSilence(effects);

@@ -21,7 +21,7 @@ class InSyncRules {
     private final long lagMillisMax;
 
     /// @param epochStart where the records of the leader's epoch begin
-    /// @param lagMillisMax see [LeaderPartition.Terms]
+    /// @param lagMillisMax see [LeaderPartition.Options]
     InSyncRules(InSyncSet inSync, Followers followers, Offset epochStart, long lagMillisMax) {
         this.inSync = inSync;
         this.followers = followers;

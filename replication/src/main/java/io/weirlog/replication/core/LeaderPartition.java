@@ -44,18 +44,19 @@ public class LeaderPartition {
     /// What stays the same while a leader leads.
     ///
     /// @param lagMillisMax `replica.lag.time.max.ms`: who was not caught up for longer leaves the in-sync set
-    public record Terms(BrokerId self, Durability durability, long lagMillisMax) {}
+    public record Options(BrokerId self, Durability durability, long lagMillisMax) {}
 
     /// What a leader knows of its partition's replicas.
     record Replicas(InSyncSet inSync, Followers followers, InSyncRules rules) {
-        private static Replicas of(Terms terms, PartitionMetadata metadata, LogOutline log, long nowMillis) {
+        private static Replicas of(Options options, PartitionMetadata metadata, LogOutline log, long nowMillis) {
             var inSync = new InSyncSet(metadata);
-            var followers = new Followers(terms.self(), inSync, log, nowMillis);
-            return new Replicas(inSync, followers, new InSyncRules(inSync, followers, log.end(), terms.lagMillisMax()));
+            var followers = new Followers(options.self(), inSync, log, nowMillis);
+            return new Replicas(
+                    inSync, followers, new InSyncRules(inSync, followers, log.end(), options.lagMillisMax()));
         }
     }
 
-    private final Terms terms;
+    private final Options options;
     private final LogOutline log;
     /// Where the records of this epoch begin.
     private final Offset epochStart;
@@ -72,24 +73,24 @@ public class LeaderPartition {
     ///
     /// @param knownHighWatermark what the replica knew as a follower, or from its checkpoint
     public LeaderPartition(
-            Terms terms, PartitionMetadata metadata, LogOutline log, Offset knownHighWatermark, long nowMillis) {
-        this(terms, log, knownHighWatermark, Replicas.of(terms, metadata, log, nowMillis));
+            Options options, PartitionMetadata metadata, LogOutline log, Offset knownHighWatermark, long nowMillis) {
+        this(options, log, knownHighWatermark, Replicas.of(options, metadata, log, nowMillis));
     }
 
-    LeaderPartition(Terms terms, LogOutline log, Offset knownHighWatermark, Replicas replicas) {
+    LeaderPartition(Options options, LogOutline log, Offset knownHighWatermark, Replicas replicas) {
         var epoch = replicas.inSync().metadata().leaderEpoch();
         Invariant.check(
                 log.latestEpoch().equals(Optional.of(epoch)),
                 "R4: leads in epoch %s, the log is in %s",
                 epoch,
                 log.latestEpoch());
-        this.terms = terms;
+        this.options = options;
         this.log = log;
         this.epochStart = log.end();
         this.inSync = replicas.inSync();
         this.followers = replicas.followers();
         this.rules = replicas.rules();
-        this.proof = new LeadershipProof(terms.self(), inSync, followers.all());
+        this.proof = new LeadershipProof(options.self(), inSync, followers.all());
         this.localEnd = safeEnd();
         this.highWatermark = startingWatermark(knownHighWatermark);
     }
@@ -215,7 +216,7 @@ public class LeaderPartition {
     // The log.
 
     private void onAppended(List<LeaderEffect> effects) {
-        if (terms.durability() == Durability.FSYNC) {
+        if (options.durability() == Durability.FSYNC) {
             effects.add(new LeaderEffect.SyncLog());
         } else {
             onSafe(effects);
@@ -224,7 +225,7 @@ public class LeaderPartition {
     }
 
     private Offset safeEnd() {
-        return switch (terms.durability()) {
+        return switch (options.durability()) {
             case FSYNC -> log.syncedEnd().isAfter(log.end()) ? log.end() : log.syncedEnd();
             case PAGE_CACHE -> log.end();
         };
@@ -282,7 +283,7 @@ public class LeaderPartition {
         }
         var candidate = localEnd;
         for (var replica : inSync.maximal()) {
-            if (!replica.equals(terms.self())) {
+            if (!replica.equals(options.self())) {
                 var end = followers.acknowledgedEnd(replica);
                 if (end.isEmpty()) {
                     return; // It has acknowledged nothing in this epoch.

@@ -36,13 +36,13 @@ public final class DirectoryGenerations {
 
     private final Storage storage;
     private final BiConsumer<Path, IOException> failed;
-    private final Map<Path, Folder> folders = new LinkedHashMap<>();
+    private final Map<Path, Directory> folders = new LinkedHashMap<>();
     /// Null until the broker is registered. Otherwise an older copy could climb to the recorded generation by starts
     /// that end before their registration.
     private volatile @Nullable Registry registry;
 
     /// One data directory. Its lock is held while its disk works, so only its own checkpoints wait for it.
-    private final class Folder {
+    private final class Directory {
         private final Path path;
         private final long found;
         /// The numbers in the names of its files, ascending. A copy that was laid over the directory leaves several.
@@ -52,7 +52,7 @@ public final class DirectoryGenerations {
         private boolean isDue = true;
         private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
 
-        Folder(Path path) throws IOException {
+        Directory(Path path) throws IOException {
             this.path = path;
             this.files = new ArrayList<>(storage.list(path).stream()
                     .map(DirectoryListing.GENERATION::matcher)
@@ -109,7 +109,7 @@ public final class DirectoryGenerations {
         this.failed = failed;
         for (var path : directories.online()) {
             try {
-                folders.put(path, new Folder(path));
+                folders.put(path, new Directory(path));
             } catch (IOException e) {
                 LOG.error("the data directory {} cannot be used: its partitions stay out of service", path, e);
                 directories.fail(path, e.toString());

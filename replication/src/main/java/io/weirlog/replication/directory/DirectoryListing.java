@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// What is found in a data directory.
+/// The entries of a data directory, sorted by kind.
 ///
 /// @param inUse names of partitions' directories
 /// @param deleted names of directories whose deletion the end of the node has interrupted

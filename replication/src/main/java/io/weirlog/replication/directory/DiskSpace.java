@@ -2,8 +2,8 @@ package io.weirlog.replication.directory;
 
 import java.nio.file.Path;
 
-/// What disks have room for besides what producers send, which is somebody else's to refuse. Asked by owners' threads:
-/// must not block.
+/// Reports the space that the disks have for writes other than producers' appends, which are limited elsewhere. Owner
+/// threads call it, so it must not block.
 public interface DiskSpace {
     /// Of disks that nobody looks after: what does not fit fails.
     DiskSpace UNKNOWN = new DiskSpace() {

@@ -16,7 +16,7 @@ public final class DiskWatch {
     private final Set<Operation> inFlight = ConcurrentHashMap.newKeySet();
     private long lookedMillis;
     private volatile long runningMillis;
-    private volatile DiskHealth.Verdict verdict = DiskHealth.Verdict.PROMPT;
+    private volatile DiskHealth.Result verdict = DiskHealth.Result.PROMPT;
 
     /// A call that waits for the disk until it is closed.
     public final class Operation implements AutoCloseable {
@@ -49,7 +49,7 @@ public final class DiskWatch {
     /// For one thread, which must not wait for any disk.
     ///
     /// @param otherWaitMillis of an operation that is timed elsewhere; 0 if there is none
-    public DiskHealth.Verdict look(long nowMillis, long otherWaitMillis) {
+    public DiskHealth.Result look(long nowMillis, long otherWaitMillis) {
         long running = runningMillis + Math.min(nowMillis - lookedMillis, 2 * TICK_MILLIS);
         runningMillis = running;
         lookedMillis = nowMillis;
@@ -62,7 +62,7 @@ public final class DiskWatch {
     }
 
     /// That of the last look. For any thread.
-    public DiskHealth.Verdict verdict() {
+    public DiskHealth.Result verdict() {
         return verdict;
     }
 }

@@ -2,7 +2,6 @@ package io.weirlog.replication.directory;
 
 import io.weirlog.log.storage.MappedIndexes;
 import io.weirlog.log.storage.Storage;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -106,5 +105,4 @@ public abstract class ForwardingStorage implements Storage {
     public Optional<FileSystemSync> fileSystemSync(Path directory) throws IOException {
         return storage.fileSystemSync(directory);
     }
-
 }

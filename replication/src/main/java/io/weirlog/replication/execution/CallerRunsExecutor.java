@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a thread that has nothing else in hand do at once what it would hand over to another one: to wake that one
-/// takes longer than most of the work.
+/// Runs a task on the calling thread if that thread has nothing else to do. Waking another thread takes longer than
+/// most tasks.
 ///
-/// What was put off is done in the end, after the locks of the work have been given back. It goes to its own
-/// threads after all if it takes too long.
+/// Deferred tasks run at the end of the caller's work, after it has released its locks. If they take too long, the
+/// rest go to their own threads.
 public final class CallerRunsExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(CallerRunsExecutor.class);
     /// Of each thread that has ever done such work, for the next time.

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /// Runs the work of a broker's partitions: on threads in production ([ThreadedExecution]), as events of a simulated
 /// clock in the simulator.
 ///
-/// Nothing else in this package starts a thread, sleeps, waits for another thread or draws random numbers.
+/// Replication starts threads, sleeps and draws random numbers only through this interface.
 public interface Execution {
     /// What a pool is for.
     enum Job {

@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One thread for what is done every now and then, such as looking for files to delete, and for what is done some time
-/// later, such as deleting files that left their logs.
+/// One thread for periodic tasks, such as retention, and for delayed tasks, such as deleting the files of old segments.
 final class TimerThread implements Execution.Timer {
     private static final Logger LOG = LoggerFactory.getLogger(TimerThread.class);
 

@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a partition's disk does to it, and how it comes back into service.
+/// Takes a partition out of service when its disk or log fails, and brings it back.
 ///
 /// ```
 /// out of service because              until
 /// a write or sync of its log failed   the node starts again (L6)
 /// its data directory failed           the node starts again
 /// its disk is full                    there is room: it goes on as what it is by then
-/// damage prevents an opening or a     Repairs has mended or replaced the log (L3)
+/// damage prevents an opening or a     RepairManager has mended or replaced the log (L3)
 ///   write
 /// its first segment or its epochs     nobody counts on this replica: an empty log takes its place (L3)
 ///   are lost beside such damage
-/// its log is missing or short (L3)    Shortfall allows it: the log is opened as it is
+/// its log is missing or short (L3)    ShortLog allows it: the log is opened as it is
 /// ```
 ///
 /// However it went out of service, it asks to be left out of the in-sync set (see [IsrSelfRemoval]). While it
@@ -44,7 +44,7 @@ public final class DiskFailureHandler {
     private final ReplicaLog log;
     private final RoleManager roles;
     private final PublishedView published;
-    private final IsrSelfRemoval departure;
+    private final IsrSelfRemoval selfRemoval;
     private @Nullable Repair repair;
     /// It is out of service until its disk has room again.
     private volatile boolean awaitsRoom;
@@ -65,7 +65,7 @@ public final class DiskFailureHandler {
         this.log = log;
         this.roles = roles;
         this.published = published;
-        this.departure = new IsrSelfRemoval(services.self());
+        this.selfRemoval = new IsrSelfRemoval(services.self());
     }
 
     // Going out of service.
@@ -73,7 +73,7 @@ public final class DiskFailureHandler {
     /// The log is damaged: `replaced` is run once nobody counts on this replica any more, and is to end in
     /// [PartitionHost#open] or here again (L3).
     public void stopUntilReplaced(Runnable replaced) {
-        repair = new Repair(departure::isThrough, replaced, services.nowMillis());
+        repair = new Repair(selfRemoval::isThrough, replaced, services.nowMillis());
         host.stop("its log is damaged and out of service until its records can come from its leader");
     }
 
@@ -97,7 +97,7 @@ public final class DiskFailureHandler {
 
     /// Whether the controller has taken this replica out of the complete ones at its request.
     boolean hasLeft() {
-        return departure.isThrough(host.assignment());
+        return selfRemoval.isThrough(host.assignment());
     }
 
     /// @param open is to end in [PartitionHost#open], or in another outage
@@ -248,7 +248,7 @@ public final class DiskFailureHandler {
             return;
         }
         var assignment = host.assignment();
-        departure
+        selfRemoval
                 .ask(assignment, services.nowMillis())
                 .ifPresent(proposal -> services.isrProposals()
                         .propose(
@@ -260,8 +260,8 @@ public final class DiskFailureHandler {
         }
     }
 
-    private void departed(IsrController.Outcome outcome) {
-        departure.answered(outcome);
+    private void departed(IsrController.Result outcome) {
+        selfRemoval.answered(outcome);
         leaveIfFailed();
     }
 

@@ -64,19 +64,19 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         this.hasRoom = !published.isFailed();
         this.link = services.links().to(assignment.leader().orElseThrow());
         this.follower = new FollowerPartition(
-                terms(assignment, services.self(), hasRoom ? RETRY_MILLIS : WITHOUT_ROOM_RETRY_MILLIS),
+                options(assignment, services.self(), hasRoom ? RETRY_MILLIS : WITHOUT_ROOM_RETRY_MILLIS),
                 LogOutline.of(openLog),
                 published.highWatermark(),
                 lastSession,
                 services.nowMillis());
     }
 
-    private static FollowerPartition.Terms terms(PartitionAssignment assignment, BrokerId self, long retryMillis) {
+    private static FollowerPartition.Options options(PartitionAssignment assignment, BrokerId self, long retryMillis) {
         var ownEpoch = assignment
                 .metadata()
                 .epochOf(self)
                 .orElseThrow(() -> new IllegalStateException("this broker is not registered"));
-        return new FollowerPartition.Terms(
+        return new FollowerPartition.Options(
                 assignment.leaderEpoch(), ownEpoch, assignment.logConfig().durability(), retryMillis);
     }
 

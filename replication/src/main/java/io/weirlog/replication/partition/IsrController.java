@@ -13,22 +13,22 @@ public interface IsrController {
 
     /// Nobody decides: every outcome is unknown. For brokers whose partitions have one replica each.
     IsrController NONE = changes -> CompletableFuture.completedFuture(
-            changes.stream().map(change -> (Outcome) new Outcome.Unknown()).toList());
+            changes.stream().map(change -> (Result) new Result.Unknown()).toList());
 
     /// Asks for changes of in-sync sets, each decided by itself. Completes normally, with one outcome for each change
     /// in their order.
-    CompletableFuture<List<Outcome>> alter(List<Change> changes);
+    CompletableFuture<List<Result>> alter(List<Change> changes);
 
     record Change(TopicPartition partition, IsrProposal proposal) {}
 
-    sealed interface Outcome {
+    sealed interface Result {
         /// @param leaderEpoch in which the partition is now
-        record Altered(LeaderEpoch leaderEpoch, long partitionEpoch) implements Outcome {}
+        record Altered(LeaderEpoch leaderEpoch, long partitionEpoch) implements Result {}
 
         /// @param overtaken whether the partition has changed since
-        record Refused(boolean overtaken) implements Outcome {}
+        record Refused(boolean overtaken) implements Result {}
 
         /// It may have been granted, or may still be.
-        record Unknown() implements Outcome {}
+        record Unknown() implements Result {}
     }
 }

@@ -1,7 +1,7 @@
 package io.weirlog.replication.partition;
 
 import io.weirlog.replication.partition.IsrController.Change;
-import io.weirlog.replication.partition.IsrController.Outcome;
+import io.weirlog.replication.partition.IsrController.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,14 +18,14 @@ public final class IsrProposals {
     private final List<Waiting> waiting = new ArrayList<>();
     private boolean underWay;
 
-    private record Waiting(Change change, Consumer<Outcome> answer) {}
+    private record Waiting(Change change, Consumer<Result> answer) {}
 
     public IsrProposals(IsrController controller) {
         this.controller = controller;
     }
 
     /// @param answer called on any thread
-    void propose(Change change, Consumer<Outcome> answer) {
+    void propose(Change change, Consumer<Result> answer) {
         lock.lock();
         try {
             waiting.add(new Waiting(change, answer));
@@ -47,7 +47,7 @@ public final class IsrProposals {
         var _ = controller.alter(batch.stream().map(Waiting::change).toList()).handle((outcomes, failure) -> {
             for (var i = 0; i < batch.size(); i++) {
                 var known = failure == null && i < outcomes.size();
-                batch.get(i).answer().accept(known ? outcomes.get(i) : new Outcome.Unknown());
+                batch.get(i).answer().accept(known ? outcomes.get(i) : new Result.Unknown());
             }
             send();
             return outcomes;

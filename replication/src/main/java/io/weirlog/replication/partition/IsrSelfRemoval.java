@@ -3,12 +3,12 @@ package io.weirlog.replication.partition;
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.core.IsrProposal;
 import io.weirlog.replication.core.IsrProposal.Member;
-import io.weirlog.replication.partition.IsrController.Outcome;
+import io.weirlog.replication.partition.IsrController.Result;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// How a replica that cannot serve leaves the in-sync set, so that somebody else leads and nobody waits for it.
+/// Removes a replica that cannot serve from the in-sync set, so that another replica leads and no append waits for it.
 ///
 /// ```
 /// state    event                                     next
@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 /// left     the metadata have it in the set again     staying
 /// ```
 ///
-/// An only replica stays what it is: there is nobody to leave the partition to.
+/// A partition's only replica stays in the set, because no other could take over.
 final class IsrSelfRemoval {
     private static final long RETRY_MILLIS = 5_000;
 
@@ -71,12 +71,12 @@ final class IsrSelfRemoval {
         return askedInEpoch.equals(OptionalLong.of(epoch)) && nowMillis - askedMillis < RETRY_MILLIS;
     }
 
-    void answered(Outcome outcome) {
+    void answered(Result outcome) {
         waiting = false;
         switch (outcome) {
-            case Outcome.Altered(var _, var partitionEpoch) -> leftInEpoch = OptionalLong.of(partitionEpoch);
-            case Outcome.Refused(var overtaken) -> {}
-            case Outcome.Unknown() -> {}
+            case Result.Altered(var _, var partitionEpoch) -> leftInEpoch = OptionalLong.of(partitionEpoch);
+            case Result.Refused(var overtaken) -> {}
+            case Result.Unknown() -> {}
         }
     }
 

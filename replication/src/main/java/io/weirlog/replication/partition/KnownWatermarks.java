@@ -37,10 +37,10 @@ public final class KnownWatermarks {
     private static final Logger LOG = LoggerFactory.getLogger(KnownWatermarks.class);
 
     private final Storage storage;
-    private final Map<Path, Folder> folders = new ConcurrentHashMap<>();
+    private final Map<Path, Directory> folders = new ConcurrentHashMap<>();
 
     /// What is known of the partitions in one data directory.
-    private final class Folder {
+    private final class Directory {
         private final Path path;
         /// Guarded by this object, for moments only: owners of partitions ask, also for those on other disks.
         private final Map<TopicPartition, Offset> known;
@@ -53,7 +53,7 @@ public final class KnownWatermarks {
         /// What the file holds; null if nobody knows. Under the lock for writing.
         private @Nullable Map<TopicPartition, Offset> written;
 
-        Folder(Path path, Map<TopicPartition, Offset> known) {
+        Directory(Path path, Map<TopicPartition, Offset> known) {
             this.path = path;
             this.known = new HashMap<>(known);
             this.former = new HashMap<>(known);
@@ -146,7 +146,7 @@ public final class KnownWatermarks {
         var result = new KnownWatermarks(storage);
         for (var folder : directories.online()) {
             try {
-                result.folders.put(folder, result.new Folder(folder, HighWatermarkCheckpoint.read(storage, folder)));
+                result.folders.put(folder, result.new Directory(folder, HighWatermarkCheckpoint.read(storage, folder)));
                 // The former life may have died between the rename and the sync. Its older file must not come back.
                 storage.syncDirectory(folder);
             } catch (LogOpenException e) {
@@ -180,12 +180,12 @@ public final class KnownWatermarks {
         return atMost.isBefore(log.logStartOffset()) ? log.logStartOffset() : atMost;
     }
 
-    private Folder of(PartitionLog log) {
+    private Directory of(PartitionLog log) {
         return of(StorageFailures.folderOf(log.directory()));
     }
 
-    private Folder of(Path path) {
-        return folders.computeIfAbsent(path, unknown -> new Folder(unknown, Map.of()));
+    private Directory of(Path path) {
+        return folders.computeIfAbsent(path, unknown -> new Directory(unknown, Map.of()));
     }
 
     /// Lowers the watermark of an opened log to the log's start, which it returns. [#cut] saves that.

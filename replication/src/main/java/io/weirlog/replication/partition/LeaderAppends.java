@@ -74,40 +74,40 @@ final class LeaderAppends {
     /// Refuses what is too late, unexpected or too much, and writes the rest in this order, at once.
     void append(List<AppendCommand> collected, PartitionMetadata metadata) {
         var nowNanos = services.clock().nanoTime();
-        var admitted = admit(collected, metadata, nowNanos);
+        var plan = admit(collected, metadata, nowNanos);
         var isWritten = false;
         try {
-            isWritten = admitted.accepted().isEmpty() || write(admitted.accepted(), nowNanos);
+            isWritten = plan.accepted().isEmpty() || write(plan.accepted(), nowNanos);
         } finally {
             // Nobody else knows of them, if something was thrown.
             if (!isWritten) {
-                admitted.repeated().forEach(repeated -> {
+                plan.repeated().forEach(repeated -> {
                     repeated.command().batch().close();
                     repeated.command().complete(failedWrite("the log failed"));
                 });
             }
         }
         if (isWritten) {
-            admitted.repeated().forEach(this::answerRepeated);
+            plan.repeated().forEach(this::answerRepeated);
         }
     }
 
     private AppendPlan admit(List<AppendCommand> collected, PartitionMetadata metadata, long nowNanos) {
-        var admitted = new AppendPlan(collected.size(), log.config().importing());
+        var plan = new AppendPlan(collected.size(), log.config().importing());
         var admission = log.admission();
         var full = awaitingLocal.isFull() || awaitingHighWatermark.isFull();
         for (var command : collected) {
             var obstacle = obstacle(command, metadata, nowNanos, full);
             var transaction = command.transaction();
             if (command.imported()) {
-                admitted.admitImported(command, admission, log, obstacle);
+                plan.admitImported(command, admission, log, obstacle);
             } else if (transaction.isPresent()) {
-                transactions.admit(command, transaction.get(), admitted, admission, obstacle);
+                transactions.admit(command, transaction.get(), plan, admission, obstacle);
             } else {
-                admitted.admit(command, admission, obstacle);
+                plan.admit(command, admission, obstacle);
             }
         }
-        return admitted;
+        return plan;
     }
 
     private Optional<AppendRefusal> obstacle(

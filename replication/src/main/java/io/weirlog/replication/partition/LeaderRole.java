@@ -56,14 +56,14 @@ final class LeaderRole implements PartitionRole {
         this.assignment = assignment;
         this.log = openLog;
         this.logStart = openLog.logStartOffset();
-        var terms = new LeaderPartition.Terms(
+        var options = new LeaderPartition.Options(
                 services.self(),
                 assignment.logConfig().durability(),
                 services.lagMax().toMillis());
         var nowMillis = services.nowMillis();
         this.time = new RunningTime(nowMillis);
         this.leader = new LeaderPartition(
-                terms, assignment.metadata(), LogOutline.of(openLog), published.highWatermark(), nowMillis);
+                options, assignment.metadata(), LogOutline.of(openLog), published.highWatermark(), nowMillis);
         var transactions =
                 new LeaderTransactions(services.clock(), task -> host.whileIn(this, task, () -> {}), this::append);
         this.appends = new LeaderAppends(
@@ -256,8 +256,8 @@ final class LeaderRole implements PartitionRole {
         }
     }
 
-    private boolean isLedHere(IsrController.Outcome outcome) {
-        return outcome instanceof IsrController.Outcome.Altered(var epoch, var _) && epoch.equals(leader.epoch());
+    private boolean isLedHere(IsrController.Result outcome) {
+        return outcome instanceof IsrController.Result.Altered(var epoch, var _) && epoch.equals(leader.epoch());
     }
 
     private void count(LeaderMessage message) {
@@ -279,15 +279,15 @@ final class LeaderRole implements PartitionRole {
         host.propose(proposal, outcome -> answer(proposal, outcome));
     }
 
-    private static LeaderEvent.ProposalAnswered answer(IsrProposal proposal, IsrController.Outcome outcome) {
+    private static LeaderEvent.ProposalAnswered answer(IsrProposal proposal, IsrController.Result outcome) {
         return switch (outcome) {
-            case IsrController.Outcome.Altered(var epoch, var partitionEpoch)
+            case IsrController.Result.Altered(var epoch, var partitionEpoch)
             when epoch.equals(proposal.leaderEpoch()) -> new LeaderEvent.IsrAltered(proposal.number(), partitionEpoch);
             // It was granted and somebody else leads by now: the metadata are about to say so.
-            case IsrController.Outcome.Altered elsewhere -> new LeaderEvent.IsrRefused(proposal.number(), true);
-            case IsrController.Outcome.Refused(var overtaken) ->
+            case IsrController.Result.Altered elsewhere -> new LeaderEvent.IsrRefused(proposal.number(), true);
+            case IsrController.Result.Refused(var overtaken) ->
                 new LeaderEvent.IsrRefused(proposal.number(), overtaken);
-            case IsrController.Outcome.Unknown() -> new LeaderEvent.IsrUnknown(proposal.number());
+            case IsrController.Result.Unknown() -> new LeaderEvent.IsrUnknown(proposal.number());
         };
     }
 

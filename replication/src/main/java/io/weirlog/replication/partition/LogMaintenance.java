@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What goes from a partition's log: by age and size, by request, and by compaction.
+/// Removes records from a partition's log: by retention, on request, and by compaction.
 ///
 /// For the owner thread.
 public final class LogMaintenance {
@@ -24,7 +24,7 @@ public final class LogMaintenance {
     private final PublishedView published;
     /// Whether the last pass failed, and was logged.
     private boolean retentionFails;
-    private final DiskFailureHandler outages;
+    private final DiskFailureHandler diskFailures;
 
     LogMaintenance(
             PartitionContext host,
@@ -32,13 +32,13 @@ public final class LogMaintenance {
             ReplicaLog log,
             RoleManager roles,
             PublishedView published,
-            DiskFailureHandler outages) {
+            DiskFailureHandler diskFailures) {
         this.host = host;
         this.clock = clock;
         this.log = log;
         this.roles = roles;
         this.published = published;
-        this.outages = outages;
+        this.diskFailures = diskFailures;
     }
 
     /// Deletes what is older or more than the topic keeps.
@@ -50,7 +50,7 @@ public final class LogMaintenance {
             return;
         }
         var openLog = current.get();
-        if (published.isFailed() ? !outages.mayFreeRoom(openLog) : !roles.hasRole()) {
+        if (published.isFailed() ? !diskFailures.mayFreeRoom(openLog) : !roles.hasRole()) {
             return;
         }
         try {

@@ -4,7 +4,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 
-/// What a broker says to followers of a partition that it does not lead.
+/// A broker's replies to followers of a partition that it does not lead.
 final class NotLeaderReplies {
     private NotLeaderReplies() {}
 

@@ -5,8 +5,8 @@ import io.weirlog.log.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// What those who keep a partition's log, role and service may ask of the partition that they belong to. For the owner
-/// thread, but for [#name], [#assignment] and [#later].
+/// The services that the parts of a [PartitionHost] need from it. All but [#name], [#assignment] and [#later] are for
+/// the owner thread.
 interface PartitionContext {
     /// The partition's, for people.
     String name();

@@ -18,7 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One partition on this broker: takes what comes for it to those who deal with it.
+/// One partition on this broker. It receives all events of the partition and passes each to the part that handles it.
 ///
 /// [ReplicaLog] has its log, [RoleManager] its role and [AppendTurn] its appends; [DiskFailureHandler] deals with its
 /// disk, [LogMaintenance] with what goes from its log, and [PublishedView] shows it to others. What these need of each
@@ -40,11 +40,11 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     private final PublishedView published;
     private final ReplicaLog log;
     private final RoleManager roles;
-    private final DiskFailureHandler outages;
-    private final LogMaintenance upkeep;
+    private final DiskFailureHandler diskFailures;
+    private final LogMaintenance maintenance;
     private final RepairManager repairs;
     private final AppendTurn turn;
-    private final RoleWaiters settlement = new RoleWaiters();
+    private final RoleWaiters roleWaiters = new RoleWaiters();
 
     private volatile PartitionAssignment assignment;
 
@@ -80,10 +80,10 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         this.published = new PublishedView(assignment.displayName());
         this.log = new ReplicaLog(this, services.syncer());
         this.roles = new RoleManager(this, services, log, published, lastSession);
-        this.outages = new DiskFailureHandler(this, services, log, roles, published);
+        this.diskFailures = new DiskFailureHandler(this, services, log, roles, published);
         this.turn = new AppendTurn(this, roles, published);
-        this.upkeep = new LogMaintenance(this, services.clock(), log, roles, published, outages);
-        this.repairs = new RepairManager(this, services, published, outages, upkeep::run);
+        this.maintenance = new LogMaintenance(this, services.clock(), log, roles, published, diskFailures);
+        this.repairs = new RepairManager(this, services, published, diskFailures, maintenance::run);
     }
 
     @Override
@@ -100,16 +100,16 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return shard;
     }
 
-    public DiskFailureHandler outages() {
-        return outages;
+    public DiskFailureHandler diskFailures() {
+        return diskFailures;
     }
 
     public RepairManager repairs() {
         return repairs;
     }
 
-    public LogMaintenance upkeep() {
-        return upkeep;
+    public LogMaintenance maintenance() {
+        return maintenance;
     }
 
     // Any thread.
@@ -147,15 +147,15 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
 
     /// Completes once the role is that of the latest assignment handed over, whatever came of it.
     public CompletableFuture<Void> settled() {
-        return settlement.settled();
+        return roleWaiters.settled();
     }
 
     /// Hands the next assignment to the owner, unless that has ended: then nothing comes of it.
     public void hand(PartitionAssignment next) {
         handed = next;
-        var signal = settlement.next();
+        var signal = roleWaiters.next();
         var taken = later(() -> {
-            settlement.taken(signal);
+            roleWaiters.taken(signal);
             assign(next);
             signalIfSettled();
         });
@@ -220,7 +220,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
                 within(openLog, highWatermark.isBefore(knownHighWatermark) ? knownHighWatermark : highWatermark));
         // It may have changed while the log was being opened.
         openLog.reconfigure(assignment.logConfig());
-        outages.opened(openLog);
+        diskFailures.opened(openLog);
         signalIfSettled();
         return true;
     }
@@ -243,9 +243,9 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         }
         log.reconfigure(changed.logConfig());
         if (published.isFailed() && !changed.leaderEpoch().equals(known.leaderEpoch())) {
-            outages.stopFollowing();
+            diskFailures.stopFollowing();
         }
-        outages.leaveIfFailed();
+        diskFailures.leaveIfFailed();
         if (!roles.isLogBusy() && !published.isFailed() && !published.isClosed()) {
             log.current().ifPresent(openLog -> roles.changed(known, changed, openLog));
         }
@@ -254,9 +254,9 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     @Override
     public void signalIfSettled() {
         if ((!roles.isLogBusy() || published.isFailed() || published.isClosed())
-                && !outages.isLeaving()
+                && !diskFailures.isLeaving()
                 && (log.isOpen() || !(published.current() instanceof PartitionView.Opening))) {
-            settlement.signal();
+            roleWaiters.signal();
         }
     }
 
@@ -271,7 +271,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         published.publish(new PartitionView.Failed(message));
         turn.refuse();
         signalIfSettled();
-        outages.leaveIfFailed();
+        diskFailures.leaveIfFailed();
     }
 
     /// Whether a log that is opened after the release is to be put aside, and not to be deleted.
@@ -354,7 +354,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     }
 
     private void tickAndRest() {
-        outages.tick();
+        diskFailures.tick();
         repairs.tick();
         makeUpFor();
         roles.flushIfDue();
@@ -410,17 +410,17 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
 
     @Override
     public void storageFailed(IOException failure) {
-        outages.storageFailed(failure);
+        diskFailures.storageFailed(failure);
     }
 
     @Override
     public void outOfRoom(String message) {
-        outages.outOfRoom(message);
+        diskFailures.outOfRoom(message);
     }
 
     @Override
     public void pageUnreadable(InternalError failure) {
-        outages.pageUnreadable(failure);
+        diskFailures.pageUnreadable(failure);
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class RepairManager {
     private final PartitionContext host;
     private final HostServices services;
     private final PublishedView published;
-    private final DiskFailureHandler outages;
+    private final DiskFailureHandler diskFailures;
     private final RepairRound.Owner owner;
     private final RepairPace pace = new RepairPace();
     /// Guarded by itself, because any thread reports.
@@ -68,12 +68,12 @@ public final class RepairManager {
             PartitionContext host,
             HostServices services,
             PublishedView published,
-            DiskFailureHandler outages,
+            DiskFailureHandler diskFailures,
             RepairRound.Owner owner) {
         this.host = host;
         this.services = services;
         this.published = published;
-        this.outages = outages;
+        this.diskFailures = diskFailures;
         this.owner = owner;
     }
 
@@ -155,7 +155,7 @@ public final class RepairManager {
         }
         closed = damaged;
         closedIsRepaired = false;
-        outages.stopUntilRepaired();
+        diskFailures.stopUntilRepaired();
         suspect(suspect);
         watch(damaged.log().repair());
         tick();
@@ -206,15 +206,15 @@ public final class RepairManager {
             taken = List.copyOf(suspects);
             suspects.clear();
         }
-        var terms = new RepairRound.Terms(
+        var options = new RepairRound.Options(
                 pace.attempt(),
                 taken,
                 consent,
                 published.highWatermark(),
-                outages.hasLeft(),
+                diskFailures.hasLeft(),
                 owner,
                 result -> ended(current, result));
-        new RepairRound(host, services, current, terms).start();
+        new RepairRound(host, services, current, options).start();
     }
 
     private void ended(LogRepair repaired, RepairRound.Result result) {
@@ -236,7 +236,7 @@ public final class RepairManager {
             isWanted = true;
             afterClosedRound(closed, isSound, result.leaderRefusal());
         } else {
-            result.blocked().ifPresent(outages::closeIfIdle);
+            result.blocked().ifPresent(diskFailures::closeIfIdle);
         }
     }
 
@@ -255,7 +255,7 @@ public final class RepairManager {
     }
 
     private void afterClosedRound(Closed damaged, boolean isSound, Optional<RepairRound.Refusal> refusal) {
-        var hasLeft = outages.hasLeft();
+        var hasLeft = diskFailures.hasLeft();
         if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > FRUITLESS_MILLIS)) {
             // The opening may cut an unsynced end.
             if (hasLeft || !host.assignment().hasCompleteBesides(services.self())) {
@@ -288,6 +288,6 @@ public final class RepairManager {
         closed = null;
         log = null;
         isWanted = false;
-        outages.resume(open);
+        diskFailures.resume(open);
     }
 }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class RepairQueue {
     static final int RUNNING_MAX = 16;
 
-    private final Map<Path, Folder> folders = new HashMap<>();
+    private final Map<Path, Directory> folders = new HashMap<>();
 
-    private static final class Folder {
+    private static final class Directory {
         final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
         int running;
     }
@@ -24,10 +24,10 @@ public final class RepairQueue {
     /// Either way it has to [#leave] afterwards.
     ///
     /// @param directory the partition's
-    synchronized boolean enter(Path directory, Runnable admitted) {
-        var folder = folders.computeIfAbsent(StorageFailures.folderOf(directory), _ -> new Folder());
+    synchronized boolean enter(Path directory, Runnable plan) {
+        var folder = folders.computeIfAbsent(StorageFailures.folderOf(directory), _ -> new Directory());
         if (folder.running == RUNNING_MAX) {
-            folder.waiting.add(admitted);
+            folder.waiting.add(plan);
             return false;
         }
         folder.running++;

@@ -39,7 +39,7 @@ final class RepairRound {
     private final PartitionContext host;
     private final HostServices services;
     private final LogRepair log;
-    private final Terms terms;
+    private final Options options;
     private final PartitionAssignment assignment;
     private final ArrayDeque<OffsetRange> suspects;
     private final RepairSources sources;
@@ -65,7 +65,7 @@ final class RepairRound {
     /// @param mayLoseTail whether nobody counts on the unsynced end of this replica
     /// @param owner runs a step that changes the log, on the owner's thread
     /// @param ended is called on the owner's thread
-    record Terms(
+    record Options(
             int attempt,
             List<OffsetRange> suspects,
             List<OffsetRange> consent,
@@ -94,19 +94,19 @@ final class RepairRound {
             Optional<OffsetRange> blocked,
             List<OffsetRange> unverified) {}
 
-    RepairRound(PartitionContext host, HostServices services, LogRepair log, Terms terms) {
+    RepairRound(PartitionContext host, HostServices services, LogRepair log, Options options) {
         this.host = host;
         this.services = services;
         this.log = log;
-        this.terms = terms;
+        this.options = options;
         this.assignment = host.assignment();
-        this.suspects = new ArrayDeque<>(terms.suspects());
+        this.suspects = new ArrayDeque<>(options.suspects());
         // The leader comes last: it has the most other work.
         var others = assignment.metadata().replicas().stream()
                 .filter(replica -> !replica.equals(services.self()))
                 .sorted(Comparator.comparing(assignment::isLedBy))
                 .toList();
-        this.sources = new RepairSources(others, terms.attempt());
+        this.sources = new RepairSources(others, options.attempt());
     }
 
     void start() {
@@ -136,11 +136,11 @@ final class RepairRound {
             end();
             return;
         }
-        terms.owner().run(() -> log.prepare(mark.get()));
+        options.owner().run(() -> log.prepare(mark.get()));
         position = log.segmentsOf(mark.get()).orElse(mark.get()).to();
         skipped.clear();
         lacksBatches = false;
-        segment = log.begin(mark.get(), terms.highWatermark()).orElse(null);
+        segment = log.begin(mark.get(), options.highWatermark()).orElse(null);
         onDisk(segment == null ? this::endSegment : this::fetch);
     }
 
@@ -173,7 +173,7 @@ final class RepairRound {
             if (!segment().accept(batches)) {
                 answer = new RepairAnswer.Declined();
                 // A supplier's compaction contradicts nothing. The next round begins with another supplier.
-                contradicts = segment().suits(batches) || terms.attempt() >= REWRITES_MAX;
+                contradicts = segment().suits(batches) || options.attempt() >= REWRITES_MAX;
             }
         }
         isContradicted |= contradicts && assignment.isComplete(source);
@@ -187,7 +187,7 @@ final class RepairRound {
     /// The walk goes on behind lost offsets even without consent, so that all of them can be named.
     private void giveUp(OffsetRange range) {
         segment().skip(range.to());
-        if (terms.consent().stream().anyMatch(given -> given.encloses(range))) {
+        if (options.consent().stream().anyMatch(given -> given.encloses(range))) {
             skipped.add(range);
         } else {
             lacksBatches = true;
@@ -216,7 +216,7 @@ final class RepairRound {
             segment().rewrite(STEP_BYTES);
         } catch (DamagedLogException e) {
             // The segment's transaction index may be damaged too. Only an opening rebuilds it after the repair.
-            if (terms.attempt() >= REWRITES_MAX) {
+            if (options.attempt() >= REWRITES_MAX) {
                 blocked = log.damaged().stream()
                         .filter(mark -> !mark.to().isAfter(position))
                         .reduce(OffsetRange::span);
@@ -225,7 +225,7 @@ final class RepairRound {
         }
         if (!segment().isReady()) {
             onDisk(this::rewrite);
-        } else if (segment().keepsTail() || terms.mayLoseTail() || !skipped.isEmpty()) {
+        } else if (segment().keepsTail() || options.mayLoseTail() || !skipped.isEmpty()) {
             onOwner(this::install);
         } else {
             endSegment();
@@ -239,7 +239,7 @@ final class RepairRound {
     }
 
     private void install() throws IOException {
-        terms.owner().run(segment()::install);
+        options.owner().run(segment()::install);
         repaired++;
         services.stats().segmentRepaired();
         if (skipped.isEmpty()) {
@@ -256,7 +256,7 @@ final class RepairRound {
     }
 
     private void end() {
-        terms.ended()
+        options.ended()
                 .accept(new Result(
                         repaired,
                         verifiedBytes,
@@ -289,7 +289,7 @@ final class RepairRound {
             abort();
         } catch (IOException e) {
             // The cause may last for months: attempts 0, 1, 2, 4 and so on are logged.
-            LOG.atLevel(Integer.bitCount(terms.attempt()) <= 1 ? Level.WARN : Level.DEBUG)
+            LOG.atLevel(Integer.bitCount(options.attempt()) <= 1 ? Level.WARN : Level.DEBUG)
                     .log("{}: its repair is tried again later: {}", host.name(), e.getMessage());
             abort();
         } catch (RuntimeException | InternalError e) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// What a role may ask of the partition that it belongs to. For the owner thread, but for [#whileIn].
+/// The services that a role needs from its partition. All but [#whileIn] are for the owner thread.
 interface RoleContext {
     /// The partition's, for people.
     String name();
@@ -40,8 +40,8 @@ interface RoleContext {
 
     /// Proposes an in-sync set. The answer counts as long as the leader epoch does: if the role that asked has
     /// ended, it goes to the next one in the same epoch, or is kept for that.
-    void propose(IsrProposal proposal, Function<IsrController.Outcome, LeaderEvent.ProposalAnswered> answer);
+    void propose(IsrProposal proposal, Function<IsrController.Result, LeaderEvent.ProposalAnswered> answer);
 
     /// Asks the controller something on behalf of a role; the answer counts only for that one.
-    void ask(PartitionRole asks, IsrProposal proposal, Consumer<IsrController.Outcome> answer);
+    void ask(PartitionRole asks, IsrProposal proposal, Consumer<IsrController.Result> answer);
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the role of a partition what its newest assignment says.
+/// Changes a partition's role to the one that its newest assignment names.
 ///
 /// ```
 /// log       assignment                  role
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// open      this broker leads           none until the epoch is begun durably (R4), then LeaderRole
 /// open      another broker leads        FollowerRole
 /// open      nobody leads                none
-/// no room   another broker leads        FollowerRole that only deletes; Outages begins and ends it
+/// no room   another broker leads        FollowerRole that only deletes, begun and ended by DiskFailureHandler
 /// any       of the same leader epoch    the same as before, which is told of it
 /// ```
 ///
@@ -258,7 +258,7 @@ final class RoleManager implements RoleContext {
     }
 
     @Override
-    public void propose(IsrProposal proposal, Function<IsrController.Outcome, LeaderEvent.ProposalAnswered> answer) {
+    public void propose(IsrProposal proposal, Function<IsrController.Result, LeaderEvent.ProposalAnswered> answer) {
         services.isrProposals()
                 .propose(
                         new IsrController.Change(host.assignment().id(), proposal),
@@ -273,7 +273,7 @@ final class RoleManager implements RoleContext {
     }
 
     @Override
-    public void ask(PartitionRole asks, IsrProposal proposal, Consumer<IsrController.Outcome> answer) {
+    public void ask(PartitionRole asks, IsrProposal proposal, Consumer<IsrController.Result> answer) {
         services.isrProposals()
                 .propose(
                         new IsrController.Change(host.assignment().id(), proposal),

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Tells those who wait for a partition to have the role of its newest assignment.
+/// The callers that wait until a partition has the role of its newest assignment.
 final class RoleWaiters {
     /// Of the assignments handed over so far. Written by the thread that hands them over, for any.
     private volatile CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);

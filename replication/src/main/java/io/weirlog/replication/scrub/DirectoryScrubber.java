@@ -38,7 +38,7 @@ final class DirectoryScrubber {
 
     private final ScrubPasses passes;
     private final Execution.Timer timer;
-    private final Surroundings around;
+    private final Dependencies dependencies;
     private final Optional<ByteThrottle> passThrottle;
     private final ByteThrottle requestThrottle;
     private final LongAdder readBytes = new LongAdder();
@@ -53,7 +53,7 @@ final class DirectoryScrubber {
 
     /// @param mayPass whether the directory is in service, and the broker has opened its partitions
     /// @param damaged see `ReplicaManager.damaged`
-    record Surroundings(
+    record Dependencies(
             ScrubConfig config,
             ReplicationClock clock,
             BooleanSupplier mayPass,
@@ -65,15 +65,15 @@ final class DirectoryScrubber {
         }
     }
 
-    DirectoryScrubber(ScrubPasses passes, Execution.Timer timer, Surroundings around) {
+    DirectoryScrubber(ScrubPasses passes, Execution.Timer timer, Dependencies dependencies) {
         this.passes = passes;
         this.timer = timer;
-        this.around = around;
-        var nowNanos = around.clock().nanoTime();
-        var rate = around.config().bytesPerSecond();
+        this.dependencies = dependencies;
+        var nowNanos = dependencies.clock().nanoTime();
+        var rate = dependencies.config().bytesPerSecond();
         this.passThrottle =
                 rate.isPresent() ? Optional.of(new ByteThrottle(rate.getAsLong(), nowNanos)) : Optional.empty();
-        this.requestThrottle = new ByteThrottle(around.config().requestedBytesPerSecond(), nowNanos);
+        this.requestThrottle = new ByteThrottle(dependencies.config().requestedBytesPerSecond(), nowNanos);
     }
 
     void wake() {
@@ -93,7 +93,8 @@ final class DirectoryScrubber {
         var known = passes.checkpoint();
         return new ScrubStats(
                 known.map(ScrubCheckpoint::completedMillis).orElse(OptionalLong.empty()),
-                known.map(one -> one.ageMillis(around.clock().wallMillis())).orElse(0L),
+                known.map(one -> one.ageMillis(dependencies.clock().wallMillis()))
+                        .orElse(0L),
                 readBytes.sum(),
                 damagedSegments.sum(),
                 damagedIndexes.sum());
@@ -105,7 +106,7 @@ final class DirectoryScrubber {
         timer.schedule(
                 () -> {
                     runs++;
-                    if (passThrottle.isPresent() && around.mayPass().getAsBoolean()) {
+                    if (passThrottle.isPresent() && dependencies.mayPass().getAsBoolean()) {
                         passes.save();
                     }
                     finished.complete(null);
@@ -145,12 +146,12 @@ final class DirectoryScrubber {
 
     private long stepOfRequest(Requested requested) throws IOException {
         return switch (advance(requested.replica())) {
-            case ReplicaScrub.Outcome.Read(var step) -> {
+            case ReplicaScrub.Result.Read(var step) -> {
                 requested.scrub().read(requested.partition(), step);
                 yield pauseAfter(step, requestThrottle);
             }
-            case ReplicaScrub.Outcome.Waits _ -> WAIT_MILLIS;
-            case ReplicaScrub.Outcome.Ended(var isWhole) -> {
+            case ReplicaScrub.Result.Waits _ -> WAIT_MILLIS;
+            case ReplicaScrub.Result.Ended(var isWhole) -> {
                 requests.remove();
                 requested.scrub().ended(requested.partition(), isWhole);
                 yield 0;
@@ -159,12 +160,13 @@ final class DirectoryScrubber {
     }
 
     private long stepOfPass() throws IOException {
-        if (!around.mayPass().getAsBoolean()) {
+        if (!dependencies.mayPass().getAsBoolean()) {
             return IDLE_MILLIS_MAX;
         }
         var dueInMillis = passes.load()
                 .dueInMillis(
-                        around.clock().wallMillis(), around.config().interval().toMillis());
+                        dependencies.clock().wallMillis(),
+                        dependencies.config().interval().toMillis());
         if (passThrottle.isEmpty() || dueInMillis > 0) {
             return passThrottle.isEmpty() ? IDLE_MILLIS_MAX : Math.min(dueInMillis, IDLE_MILLIS_MAX);
         }
@@ -173,22 +175,22 @@ final class DirectoryScrubber {
             return 0;
         }
         return switch (advance(replica.get())) {
-            case ReplicaScrub.Outcome.Read(var step) -> {
+            case ReplicaScrub.Result.Read(var step) -> {
                 passes.advanced(replica.get());
                 yield pauseAfter(step, passThrottle.get());
             }
-            case ReplicaScrub.Outcome.Waits _ -> WAIT_MILLIS;
-            case ReplicaScrub.Outcome.Ended _ -> {
+            case ReplicaScrub.Result.Waits _ -> WAIT_MILLIS;
+            case ReplicaScrub.Result.Ended _ -> {
                 passes.replicaEnded();
                 yield 0;
             }
         };
     }
 
-    private ReplicaScrub.Outcome advance(ReplicaScrub replica) throws IOException {
+    private ReplicaScrub.Result advance(ReplicaScrub replica) throws IOException {
         try {
             var outcome = replica.step(this::buffer);
-            if (outcome instanceof ReplicaScrub.Outcome.Read(var step)) {
+            if (outcome instanceof ReplicaScrub.Result.Read(var step)) {
                 readBytes.add(step.bytes());
                 step.finding().ifPresent(finding -> report(replica.host(), finding));
             }
@@ -196,7 +198,7 @@ final class DirectoryScrubber {
         } catch (RuntimeException | InternalError e) {
             // The last is how the JVM reports that a mapped page cannot be read. One log must not stop the others.
             LOG.error("{} cannot be scrubbed", replica.host().name(), e);
-            return new ReplicaScrub.Outcome.Ended(false);
+            return new ReplicaScrub.Result.Ended(false);
         }
     }
 
@@ -204,7 +206,7 @@ final class DirectoryScrubber {
         switch (finding.kind()) {
             case BATCHES -> {
                 LOG.error("{}: the scrubber found damage: {}", host.name(), finding.problem());
-                around.damaged().accept(host.assignment().id(), finding.offsets());
+                dependencies.damaged().accept(host.assignment().id(), finding.offsets());
                 damagedSegments.increment();
             }
             case INDEX -> {
@@ -217,7 +219,7 @@ final class DirectoryScrubber {
     private long pauseAfter(LogScrub.Step step, ByteThrottle throttle) {
         var costBytes = Math.max(step.bytes(), step.reads() * READ_COST_BYTES_MIN);
         return TimeUnit.NANOSECONDS.toMillis(
-                throttle.take(costBytes, around.clock().nanoTime()));
+                throttle.take(costBytes, dependencies.clock().nanoTime()));
     }
 
     private ByteBuffer buffer() {

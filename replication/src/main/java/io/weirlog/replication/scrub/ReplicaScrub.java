@@ -21,14 +21,14 @@ final class ReplicaScrub {
     private @Nullable LogScrub scrub;
     private int waits;
 
-    sealed interface Outcome {
-        record Read(LogScrub.Step step) implements Outcome {}
+    sealed interface Result {
+        record Read(LogScrub.Step step) implements Result {}
 
         /// The log cannot be read yet.
-        record Waits() implements Outcome {}
+        record Waits() implements Result {}
 
         /// @param isWhole false if the replica is out of service or gone
-        record Ended(boolean isWhole) implements Outcome {}
+        record Ended(boolean isWhole) implements Result {}
     }
 
     ReplicaScrub(PartitionHost host, Offset from) {
@@ -46,7 +46,7 @@ final class ReplicaScrub {
     }
 
     /// @throws IOException if the step has to be repeated later
-    Outcome step(Supplier<ByteBuffer> buffer) throws IOException {
+    Result step(Supplier<ByteBuffer> buffer) throws IOException {
         var current = scrub;
         if (current == null || current.isLogClosed()) {
             var view = host.view();
@@ -55,17 +55,17 @@ final class ReplicaScrub {
                     .filter(one -> !one.isLogClosed());
             if (begun.isEmpty()) {
                 var isOut = view instanceof PartitionView.Failed || view instanceof PartitionView.Closed;
-                return isOut || ++waits > WAITS_MAX ? new Outcome.Ended(false) : new Outcome.Waits();
+                return isOut || ++waits > WAITS_MAX ? new Result.Ended(false) : new Result.Waits();
             }
             current = begun.get();
             scrub = current;
         }
         if (current.isDone()) {
-            return current.isLogClosed() ? new Outcome.Waits() : new Outcome.Ended(true);
+            return current.isLogClosed() ? new Result.Waits() : new Result.Ended(true);
         }
         var step = current.step(buffer.get());
         position = current.position();
-        return new Outcome.Read(step);
+        return new Result.Read(step);
     }
 
     private static Optional<PartitionLog> logOf(PartitionView view) {

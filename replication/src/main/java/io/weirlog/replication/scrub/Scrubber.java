@@ -75,7 +75,7 @@ public final class Scrubber {
             var scrubber = new DirectoryScrubber(
                     new ScrubPasses(storage, folder, () -> hostsIn(folder, hosted.values()), clock),
                     execution.timer(),
-                    new DirectoryScrubber.Surroundings(
+                    new DirectoryScrubber.Dependencies(
                             config,
                             clock,
                             () -> partitionsAreOpen

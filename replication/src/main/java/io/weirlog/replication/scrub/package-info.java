@@ -1,3 +1,4 @@
+/// Background validation of all logs. Begin with [Scrubber], which has a [DirectoryScrubber] for each data directory.
 @NullMarked
 package io.weirlog.replication.scrub;
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings logs to stable storage off the shards' threads, so that a shard goes on appending while the disk works: the
-/// next sync then covers all that came meanwhile (group commit).
+/// Syncs logs on threads other than the shards', so that a shard keeps appending while the disk works. The next sync
+/// covers everything that was appended meanwhile (group commit).
 ///
 /// Each data directory has threads of its own ([DiskSyncs]). Where few of its logs wait, each is synced by itself,
 /// several beside each other; where many do, one call serves all ([SharedSync]), and those that come meanwhile wait

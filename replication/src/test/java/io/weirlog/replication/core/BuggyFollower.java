@@ -8,13 +8,13 @@ public final class BuggyFollower extends FollowerPartition {
     private final LogOutline log;
 
     public BuggyFollower(
-            FollowerPartition.Terms terms,
+            FollowerPartition.Options options,
             LogOutline log,
             Offset known,
             StreamSession lastSession,
             long nowMillis,
             Bug bug) {
-        super(terms, log, known, lastSession, nowMillis);
+        super(options, log, known, lastSession, nowMillis);
         this.bug = bug;
         this.log = log;
     }

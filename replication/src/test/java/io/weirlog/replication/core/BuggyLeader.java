@@ -10,17 +10,17 @@ public final class BuggyLeader extends LeaderPartition {
     private final LogOutline log;
 
     public BuggyLeader(
-            LeaderPartition.Terms terms,
+            LeaderPartition.Options options,
             PartitionMetadata metadata,
             LogOutline log,
             Offset knownHighWatermark,
             long nowMillis,
             Bug bug) {
         var inSync = new BuggyInSyncSet(bug, metadata);
-        var followers = new BuggyFollowers(bug, terms.self(), inSync, log, nowMillis);
-        var rules = new BuggyInSyncRules(bug, inSync, followers, log.end(), terms.lagMillisMax());
+        var followers = new BuggyFollowers(bug, options.self(), inSync, log, nowMillis);
+        var rules = new BuggyInSyncRules(bug, inSync, followers, log.end(), options.lagMillisMax());
         var known = bug == Bug.WATERMARK_AT_LOG_END ? log.end() : knownHighWatermark;
-        super(terms, log, known, new Replicas(inSync, followers, rules));
+        super(options, log, known, new Replicas(inSync, followers, rules));
         this.bug = bug;
         this.log = log;
     }

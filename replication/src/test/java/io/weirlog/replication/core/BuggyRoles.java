@@ -12,21 +12,21 @@ public final class BuggyRoles extends Roles {
 
     @Override
     public LeaderPartition leader(
-            LeaderPartition.Terms terms,
+            LeaderPartition.Options options,
             PartitionMetadata metadata,
             LogOutline log,
             Offset knownHighWatermark,
             long nowMillis) {
-        return new BuggyLeader(terms, metadata, log, knownHighWatermark, nowMillis, bug);
+        return new BuggyLeader(options, metadata, log, knownHighWatermark, nowMillis, bug);
     }
 
     @Override
     public FollowerPartition follower(
-            FollowerPartition.Terms terms,
+            FollowerPartition.Options options,
             LogOutline log,
             Offset knownHighWatermark,
             StreamSession lastSession,
             long nowMillis) {
-        return new BuggyFollower(terms, log, knownHighWatermark, lastSession, nowMillis, bug);
+        return new BuggyFollower(options, log, knownHighWatermark, lastSession, nowMillis, bug);
     }
 }

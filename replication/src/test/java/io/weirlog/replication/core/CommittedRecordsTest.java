@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// A follower outside the in-sync set has committed records of epoch 3 up to offset 80. Its leader ends earlier.
 class CommittedRecordsTest {
     private final FollowerPartition follower = new FollowerPartition(
-            new FollowerPartition.Terms(new LeaderEpoch(6), new BrokerEpoch(1), Durability.FSYNC, 100),
+            new FollowerPartition.Options(new LeaderEpoch(6), new BrokerEpoch(1), Durability.FSYNC, 100),
             new PlainLog(),
             new Offset(80),
             new StreamSession(0),

@@ -79,8 +79,8 @@ final class CompactedReplicas {
 
     /// Lets one log follow the other, until it has so many batches more, or all.
     static void follow(PartitionLog leader, PartitionLog follower, int batchesMax) throws Exception {
-        var terms = new FollowerPartition.Terms(EPOCH, new BrokerEpoch(1), Durability.PAGE_CACHE, 100);
-        var role = new FollowerPartition(terms, LogOutline.of(follower), Offset.ZERO, new StreamSession(0), 0);
+        var options = new FollowerPartition.Options(EPOCH, new BrokerEpoch(1), Durability.PAGE_CACHE, 100);
+        var role = new FollowerPartition(options, LogOutline.of(follower), Offset.ZERO, new StreamSession(0), 0);
         var effects = new ArrayDeque<>(role.step(new FollowerEvent.Connected()));
         while (!effects.isEmpty()) {
             switch (effects.remove()) {

@@ -27,7 +27,7 @@ class DeletionDecisionTest {
         var all = List.of(replicas);
         var metadata = new PartitionMetadata(EPOCH, 0, all, all, 1, Map.of(SELF, standing, FOLLOWER, standing));
         var leader = new LeaderPartition(
-                new LeaderPartition.Terms(SELF, Durability.PAGE_CACHE, 1_000), metadata, log, new Offset(60), 0);
+                new LeaderPartition.Options(SELF, Durability.PAGE_CACHE, 1_000), metadata, log, new Offset(60), 0);
         leader.start();
         return leader;
     }

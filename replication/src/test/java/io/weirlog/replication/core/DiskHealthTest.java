@@ -3,8 +3,8 @@ package io.weirlog.replication.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.weirlog.replication.core.DiskHealth.Result;
 import io.weirlog.replication.core.DiskHealth.State;
-import io.weirlog.replication.core.DiskHealth.Verdict;
 import org.junit.jupiter.api.Test;
 
 class DiskHealthTest {
@@ -12,8 +12,8 @@ class DiskHealthTest {
     private long nowMillis;
 
     /// One operation waits for so long.
-    private Verdict stall(long millis) {
-        var verdict = Verdict.PROMPT;
+    private Result stall(long millis) {
+        var verdict = Result.PROMPT;
         for (var waited = 100; waited <= millis; waited += 100) {
             nowMillis += 100;
             verdict = health.step(nowMillis, waited);
@@ -35,18 +35,18 @@ class DiskHealthTest {
 
     @Test
     void aDiskThatKeepsItsDeadlinesIsSlowAtWorst() {
-        assertEquals(Verdict.PROMPT, stall(300));
+        assertEquals(Result.PROMPT, stall(300));
         for (var i = 0; i < 20; i++) {
             assertFalse(stall(2_900).isFailed());
         }
-        assertEquals(new Verdict(State.SLOW, 2_900), stall(100));
+        assertEquals(new Result(State.SLOW, 2_900), stall(100));
         millisUntilNot(State.SLOW);
-        assertEquals(Verdict.PROMPT, stall(100));
+        assertEquals(Result.PROMPT, stall(100));
     }
 
     @Test
     void aDiskThatMissesADeadlineIsTrustedAgainAfterThreeTimeouts() {
-        assertEquals(new Verdict(State.LATE, 3_000), stall(3_000));
+        assertEquals(new Result(State.LATE, 3_000), stall(3_000));
         assertEquals(1_000, millisUntilNot(State.LATE));
         assertEquals(8_000, millisUntilNot(State.RECOVERING));
     }
@@ -66,6 +66,6 @@ class DiskHealthTest {
     void aNewStallIsReportedWithItsOwnLength() {
         stall(60_000);
         millisUntilNot(State.LATE);
-        assertEquals(new Verdict(State.LATE, 3_000), stall(3_000));
+        assertEquals(new Result(State.LATE, 3_000), stall(3_000));
     }
 }

@@ -139,8 +139,9 @@ class DivergenceTest {
     }
 
     private static int follow(Log leader, Log follower) {
-        var terms = new FollowerPartition.Terms(new LeaderEpoch(100), new BrokerEpoch(1), Durability.PAGE_CACHE, 100);
-        var role = new FollowerPartition(terms, follower, Offset.ZERO, new StreamSession(0), 0);
+        var options =
+                new FollowerPartition.Options(new LeaderEpoch(100), new BrokerEpoch(1), Durability.PAGE_CACHE, 100);
+        var role = new FollowerPartition(options, follower, Offset.ZERO, new StreamSession(0), 0);
         var effects = role.step(new FollowerEvent.Connected());
         var rounds = 0;
         while (!role.isFollowing()) {

@@ -21,7 +21,11 @@ class FormerLifeTest {
     private static final StreamSession SESSION = new StreamSession(1);
 
     private final LeaderPartition leader = new LeaderPartition(
-            new LeaderPartition.Terms(SELF, Durability.PAGE_CACHE, 1_000), metadata(1), new PlainLog(), Offset.ZERO, 0);
+            new LeaderPartition.Options(SELF, Durability.PAGE_CACHE, 1_000),
+            metadata(1),
+            new PlainLog(),
+            Offset.ZERO,
+            0);
 
     private static PartitionMetadata metadata(long followersLife) {
         var both = List.of(SELF, FOLLOWER);

@@ -25,7 +25,7 @@ class HangingFollowerTest {
 
     private final PlainLog log = new PlainLog();
     private final LeaderPartition leader = new LeaderPartition(
-            new LeaderPartition.Terms(SELF, Durability.PAGE_CACHE, LAG_MILLIS_MAX),
+            new LeaderPartition.Options(SELF, Durability.PAGE_CACHE, LAG_MILLIS_MAX),
             metadata(0, List.of(SELF, FOLLOWER)),
             log,
             Offset.ZERO,

@@ -28,7 +28,7 @@ class ResumedLeaderTest {
 
     private LeaderPartition leader(long partitionEpoch) {
         return new LeaderPartition(
-                new LeaderPartition.Terms(SELF, Durability.PAGE_CACHE, 1_000),
+                new LeaderPartition.Options(SELF, Durability.PAGE_CACHE, 1_000),
                 metadata(partitionEpoch, List.of(SELF)),
                 log,
                 log.end(),

@@ -19,7 +19,7 @@ class SlowStreamTest {
 
     private final PlainLog log = new PlainLog();
     private final FollowerPartition follower = new FollowerPartition(
-            new FollowerPartition.Terms(PlainLog.EPOCH, new BrokerEpoch(1), Durability.PAGE_CACHE, 100),
+            new FollowerPartition.Options(PlainLog.EPOCH, new BrokerEpoch(1), Durability.PAGE_CACHE, 100),
             log,
             Offset.ZERO,
             new StreamSession(0),

@@ -37,7 +37,7 @@ class DiskWatchTest {
     void aPauseOfTheProcessIsNotChargedToTheDisk() {
         try (var _ = watch.begin(0)) {
             nowMillis += 100_000;
-            assertEquals(DiskHealth.Verdict.PROMPT, watch.look(nowMillis, 0));
+            assertEquals(DiskHealth.Result.PROMPT, watch.look(nowMillis, 0));
             assertEquals(2_800, millisUntilLate());
         }
     }

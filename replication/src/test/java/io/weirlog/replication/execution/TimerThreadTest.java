@@ -11,15 +11,15 @@ class TimerThreadTest {
     @Test
     void aTaskThatFindsNoMemoryForAMomentComesAgain() throws InterruptedException {
         var runs = new CountDownLatch(3);
-        var janitor = new TimerThread();
+        var timer = new TimerThread();
         try {
-            janitor.every(1, () -> {
+            timer.every(1, () -> {
                 runs.countDown();
                 throw new OutOfMemoryError("as the test wants it");
             });
             assertTrue(runs.await(20, TimeUnit.SECONDS));
         } finally {
-            janitor.stop();
+            timer.stop();
         }
     }
 }

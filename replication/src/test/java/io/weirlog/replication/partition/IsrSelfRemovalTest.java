@@ -12,7 +12,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.IsrProposal;
 import io.weirlog.replication.core.PartitionMetadata;
-import io.weirlog.replication.partition.IsrController.Outcome;
+import io.weirlog.replication.partition.IsrController.Result;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class IsrSelfRemovalTest {
     private static final BrokerId SELF = new BrokerId(1);
 
-    private final IsrSelfRemoval departure = new IsrSelfRemoval(SELF);
+    private final IsrSelfRemoval selfRemoval = new IsrSelfRemoval(SELF);
 
     private static PartitionAssignment assignment(int leader, long partitionEpoch, int... inSync) {
         var replicas = Stream.of(1, 2, 3).map(BrokerId::new).toList();
@@ -54,55 +54,56 @@ class IsrSelfRemovalTest {
 
     @Test
     void asksOnceForTheSetWithoutItself() {
-        var asked = departure.ask(assignment(2, 5, 1, 2, 3), 0).orElseThrow();
+        var asked = selfRemoval.ask(assignment(2, 5, 1, 2, 3), 0).orElseThrow();
         assertEquals(List.of(new BrokerId(2), new BrokerId(3)), ids(asked));
         assertEquals(5, asked.partitionEpoch());
-        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 60_000).isEmpty(), "no answer yet");
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 60_000).isEmpty(), "no answer yet");
     }
 
     @Test
     void isThroughOnceTheMetadataKnow() {
-        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
-        departure.answered(new Outcome.Altered(new LeaderEpoch(4), 6));
-        assertFalse(departure.isThrough(assignment(2, 5, 1, 2, 3)));
-        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 60_000).isEmpty(), "the metadata are about to say so");
-        assertTrue(departure.isThrough(assignment(2, 6, 2, 3)));
-        assertTrue(departure.ask(assignment(2, 6, 2, 3), 60_000).isEmpty());
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
+        selfRemoval.answered(new Result.Altered(new LeaderEpoch(4), 6));
+        assertFalse(selfRemoval.isThrough(assignment(2, 5, 1, 2, 3)));
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 60_000).isEmpty(), "the metadata are about to say so");
+        assertTrue(selfRemoval.isThrough(assignment(2, 6, 2, 3)));
+        assertTrue(selfRemoval.ask(assignment(2, 6, 2, 3), 60_000).isEmpty());
     }
 
     @Test
     void aLeaderIsThroughOnlyWhenSomebodyElseLeads() {
-        assertTrue(departure.ask(assignment(1, 5, 1, 2), 0).isPresent());
-        departure.answered(new Outcome.Altered(new LeaderEpoch(5), 6));
-        assertFalse(departure.isThrough(assignment(1, 6, 2)));
-        assertTrue(departure.isThrough(assignment(2, 6, 2)));
+        assertTrue(selfRemoval.ask(assignment(1, 5, 1, 2), 0).isPresent());
+        selfRemoval.answered(new Result.Altered(new LeaderEpoch(5), 6));
+        assertFalse(selfRemoval.isThrough(assignment(1, 6, 2)));
+        assertTrue(selfRemoval.isThrough(assignment(2, 6, 2)));
     }
 
     @Test
     void asksAgainAfterAWhileOrWhenTheMetadataChange() {
-        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
-        departure.answered(new Outcome.Unknown());
-        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 4_999).isEmpty());
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
+        selfRemoval.answered(new Result.Unknown());
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 4_999).isEmpty());
         assertEquals(
-                5, departure.ask(assignment(2, 5, 1, 2, 3), 5_000).orElseThrow().partitionEpoch());
-        departure.answered(new Outcome.Refused(true));
+                5,
+                selfRemoval.ask(assignment(2, 5, 1, 2, 3), 5_000).orElseThrow().partitionEpoch());
+        selfRemoval.answered(new Result.Refused(true));
         assertEquals(
-                6, departure.ask(assignment(2, 6, 1, 2), 5_001).orElseThrow().partitionEpoch());
+                6, selfRemoval.ask(assignment(2, 6, 1, 2), 5_001).orElseThrow().partitionEpoch());
     }
 
     @Test
     void leavesAgainIfItIsCountedAgain() {
-        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
-        departure.answered(new Outcome.Altered(new LeaderEpoch(4), 6));
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
+        selfRemoval.answered(new Result.Altered(new LeaderEpoch(4), 6));
         assertEquals(
                 7,
-                departure.ask(assignment(2, 7, 1, 2, 3), 60_000).orElseThrow().partitionEpoch());
+                selfRemoval.ask(assignment(2, 7, 1, 2, 3), 60_000).orElseThrow().partitionEpoch());
     }
 
     @Test
     void leavesAgainIfItHasBecomeEligibleSince() {
-        assertTrue(departure.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
-        departure.answered(new Outcome.Altered(new LeaderEpoch(4), 6));
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
+        selfRemoval.answered(new Result.Altered(new LeaderEpoch(4), 6));
         var outside = assignment(2, 8, 2);
         var eligible = new PartitionAssignment(
                 outside.id(),
@@ -112,14 +113,14 @@ class IsrSelfRemovalTest {
                 Set.of(),
                 new PartitionAssignment.Elections(Set.of(SELF), false, Optional.empty()),
                 outside.logConfig());
-        assertFalse(departure.isThrough(eligible));
-        assertTrue(departure.ask(eligible, 60_000).isPresent());
+        assertFalse(selfRemoval.isThrough(eligible));
+        assertTrue(selfRemoval.ask(eligible, 60_000).isPresent());
     }
 
     @Test
     void anOnlyReplicaStays() {
         var alone = PartitionAssignment.alone(
                 new TopicPartition(new TopicId(new UUID(1, 1)), 0), "t", SELF, LogConfig.defaults());
-        assertTrue(departure.ask(alone, 0).isEmpty());
+        assertTrue(selfRemoval.ask(alone, 0).isEmpty());
     }
 }

@@ -130,16 +130,16 @@ final class ScenarioNode {
         self.epoch = Optional.of(image.leaderEpoch());
         if (image.leader().equals(Optional.of(id()))) {
             self.log.beginEpoch(image.leaderEpoch());
-            var terms = new LeaderPartition.Terms(id(), cluster.durability(), LAG_MILLIS_MAX);
+            var options = new LeaderPartition.Options(id(), cluster.durability(), LAG_MILLIS_MAX);
             self.leader =
-                    cluster.roles().leader(terms, metadata, self.outline, self.highWatermark, cluster.nowMillis());
+                    cluster.roles().leader(options, metadata, self.outline, self.highWatermark, cluster.nowMillis());
             self.highWatermark = self.leader.highWatermark();
             run(self.leader.start());
         } else if (image.leader().isPresent()) {
-            var terms = new FollowerPartition.Terms(
+            var options = new FollowerPartition.Options(
                     image.leaderEpoch(), self.brokerEpoch, cluster.durability(), RETRY_MILLIS);
-            self.follower =
-                    cluster.roles().follower(terms, self.outline, self.highWatermark, lastSession, cluster.nowMillis());
+            self.follower = cluster.roles()
+                    .follower(options, self.outline, self.highWatermark, lastSession, cluster.nowMillis());
             self.highWatermark = self.follower.highWatermark();
             self.followed = image.leader().get().value();
             connected();

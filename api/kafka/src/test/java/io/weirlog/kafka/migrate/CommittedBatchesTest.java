@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.weirlog.log.TimestampBounds;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchValidator;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.TimestampBounds;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;

@@ -126,7 +126,17 @@ final class EpochLog {
         end = new Offset(end.value() + encoded.records());
         partitions.append(
                 leadership.partition(),
-                new AppendCommand(Payload.of(encoded.batch()), encoded.records(), Acks.NONE, Optional.of(expected), Optional.of(leadership.epoch()), false, clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(APPEND_WAIT_MILLIS_MAX), result -> turns.execute(() -> appended(result)), Optional.empty(), false));
+                new AppendCommand(
+                        Payload.of(encoded.batch()),
+                        encoded.records(),
+                        Acks.NONE,
+                        Optional.of(expected),
+                        Optional.of(leadership.epoch()),
+                        false,
+                        clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(APPEND_WAIT_MILLIS_MAX),
+                        result -> turns.execute(() -> appended(result)),
+                        Optional.empty(),
+                        false));
     }
 
     private void appended(AppendResult result) {

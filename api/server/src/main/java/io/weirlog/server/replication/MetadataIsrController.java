@@ -55,9 +55,9 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
     }
 
     @Override
-    public CompletableFuture<List<Outcome>> alter(List<Change> changes) {
+    public CompletableFuture<List<Result>> alter(List<Change> changes) {
         if (epoch.isEmpty()) {
-            return CompletableFuture.completedFuture(all(changes, new Outcome.Refused(false)));
+            return CompletableFuture.completedFuture(all(changes, new Result.Refused(false)));
         }
         var command = new MetadataCommand.AlterIsr(
                 new RequestId(UUID.randomUUID()),
@@ -105,35 +105,35 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
                         .toList());
     }
 
-    private static List<Outcome> outcomes(
+    private static List<Result> outcomes(
             List<Change> changes, @Nullable MetadataReply reply, @Nullable Throwable failure) {
         if (reply instanceof MetadataReply.IsrAltered(var results, var _)) {
             return results.stream().map(MetadataIsrController::outcome).toList();
         }
         if (reply instanceof MetadataReply.Rejected(var reason, var message)) {
             LOG.warn("{} changes of in-sync sets were rejected: {} ({})", changes.size(), message, reason);
-            return all(changes, new Outcome.Refused(false));
+            return all(changes, new Result.Refused(false));
         }
         LOG.warn("no answer to {} changes of in-sync sets: {}", changes.size(), String.valueOf(failure));
         return all(
                 changes,
-                failure != null && isCertainlyNotApplied(failure) ? new Outcome.Refused(false) : new Outcome.Unknown());
+                failure != null && isCertainlyNotApplied(failure) ? new Result.Refused(false) : new Result.Unknown());
     }
 
-    private static Outcome outcome(IsrResult result) {
+    private static Result outcome(IsrResult result) {
         return switch (result) {
             case IsrResult.Altered(var leaderEpoch, var partitionEpoch) ->
-                new Outcome.Altered(leaderEpoch, partitionEpoch);
+                new Result.Altered(leaderEpoch, partitionEpoch);
             case IsrResult.Refused(var reason) ->
                 switch (reason) {
                     case UNKNOWN_PARTITION, NOT_LEADER, STALE_LEADER_EPOCH, STALE_PARTITION_EPOCH ->
-                        new Outcome.Refused(true);
-                    case INVALID_IN_SYNC_SET, INELIGIBLE_REPLICA -> new Outcome.Refused(false);
+                        new Result.Refused(true);
+                    case INVALID_IN_SYNC_SET, INELIGIBLE_REPLICA -> new Result.Refused(false);
                 };
         };
     }
 
-    private static List<Outcome> all(List<Change> changes, Outcome outcome) {
+    private static List<Result> all(List<Change> changes, Result outcome) {
         return changes.stream().map(change -> outcome).toList();
     }
 }

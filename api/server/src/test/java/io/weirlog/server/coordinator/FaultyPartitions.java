@@ -56,7 +56,17 @@ public final class FaultyPartitions implements CoordinatorPartitions {
         var isLost = losesNextAnswer.getAndSet(false);
         real.append(
                 partition,
-                new AppendCommand(command.batch(), command.offsetCount(), command.acks(), command.expectedBaseOffset(), command.epoch(), command.imported(), command.deadlineNanos(), result -> command.completion().accept(isLost ? forgotten : result), Optional.empty(), false));
+                new AppendCommand(
+                        command.batch(),
+                        command.offsetCount(),
+                        command.acks(),
+                        command.expectedBaseOffset(),
+                        command.epoch(),
+                        command.imported(),
+                        command.deadlineNanos(),
+                        result -> command.completion().accept(isLost ? forgotten : result),
+                        Optional.empty(),
+                        false));
     }
 
     @Override

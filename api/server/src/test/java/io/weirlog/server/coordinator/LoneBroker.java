@@ -69,14 +69,26 @@ public final class LoneBroker implements AutoCloseable {
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS, OptionalLong.empty(), DiskSpace.UNKNOWN),
+                        CleanerConfig.DEFAULTS,
+                        OptionalLong.empty(),
+                        DiskSpace.UNKNOWN),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);
         faults = new FaultyPartitions(CoordinatorPartitions.of(partitions));
         broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
         broker.onSnapshot(feed.image());
-        apply(List.of(new MetadataEvent.BrokerRegistered(new BrokerImage(SELF, new BrokerEpoch(1), Optional.empty(), Map.of(), false, false, new UUID(0, 1), List.of(), FeatureRange.SUPPORTED, Optional.empty()))));
+        apply(List.of(new MetadataEvent.BrokerRegistered(new BrokerImage(
+                SELF,
+                new BrokerEpoch(1),
+                Optional.empty(),
+                Map.of(),
+                false,
+                false,
+                new UUID(0, 1),
+                List.of(),
+                FeatureRange.SUPPORTED,
+                Optional.empty()))));
     }
 
     public FaultyPartitions faults() {

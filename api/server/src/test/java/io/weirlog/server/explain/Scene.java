@@ -55,7 +55,17 @@ final class Scene {
     }
 
     private BrokerImage broker(BrokerId id, boolean fenced) {
-        return new BrokerImage(id, new BrokerEpoch(lives.getOrDefault(id, 0)), Optional.empty(), Map.of(), fenced, false, new UUID(2, id.value()), List.of(), FeatureRange.SUPPORTED, Optional.empty());
+        return new BrokerImage(
+                id,
+                new BrokerEpoch(lives.getOrDefault(id, 0)),
+                Optional.empty(),
+                Map.of(),
+                fenced,
+                false,
+                new UUID(2, id.value()),
+                List.of(),
+                FeatureRange.SUPPORTED,
+                Optional.empty());
     }
 
     private PartitionImage partition(Optional<BrokerId> leader, BrokerId... inSync) {

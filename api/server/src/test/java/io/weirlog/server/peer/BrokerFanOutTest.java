@@ -27,7 +27,17 @@ class BrokerFanOutTest {
     private static final BrokerId SELF = new BrokerId(1);
 
     private static MetadataImage alone() {
-        var self = new BrokerImage(SELF, new BrokerEpoch(1), Optional.empty(), Map.of(), false, false, new UUID(2, 1), List.of(), FeatureRange.SUPPORTED, Optional.empty());
+        var self = new BrokerImage(
+                SELF,
+                new BrokerEpoch(1),
+                Optional.empty(),
+                Map.of(),
+                false,
+                false,
+                new UUID(2, 1),
+                List.of(),
+                FeatureRange.SUPPORTED,
+                Optional.empty());
         return MetadataImage.of(MetadataState.EMPTY.followed(1, List.of(new MetadataEvent.BrokerRegistered(self))));
     }
 

@@ -70,7 +70,17 @@ class VanishedLeaderTest {
     }
 
     private static Optional<BrokerImage> leader(FeatureRange features) {
-        return Optional.of(new BrokerImage(LEADER, new BrokerEpoch(7), Optional.empty(), Map.of(), false, false, new UUID(1, 1), List.of(), features, Optional.empty()));
+        return Optional.of(new BrokerImage(
+                LEADER,
+                new BrokerEpoch(7),
+                Optional.empty(),
+                Map.of(),
+                false,
+                false,
+                new UUID(1, 1),
+                List.of(),
+                features,
+                Optional.empty()));
     }
 
     private BrokerTransport transport(FeatureRange features, Supplier<Optional<Endpoint>> address) {

@@ -89,7 +89,17 @@ class ClusterHealthTest {
     @Test
     void theFirstFeatureLevelElectsNobodyWhoLacksWhatAnotherHas() {
         for (var id : List.of(ONE, TWO)) {
-            follow(new MetadataEvent.BrokerRegistered(new BrokerImage(id, new BrokerEpoch(id.value()), Optional.empty(), Map.of(), false, false, new UUID(2, id.value()), List.of(), FeatureRange.SUPPORTED, Optional.empty())));
+            follow(new MetadataEvent.BrokerRegistered(new BrokerImage(
+                    id,
+                    new BrokerEpoch(id.value()),
+                    Optional.empty(),
+                    Map.of(),
+                    false,
+                    false,
+                    new UUID(2, id.value()),
+                    List.of(),
+                    FeatureRange.SUPPORTED,
+                    Optional.empty())));
         }
         var nobody = new PartitionImage(0, List.of(ONE, TWO), List.of(), Optional.empty(), new LeaderEpoch(0), 0);
         follow(new MetadataEvent.TopicCreated(new TopicImage("t", TOPIC, List.of(nobody), Map.of())));
