@@ -1,5 +1,6 @@
 package io.weirlog.bench;
 
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
@@ -24,34 +25,24 @@ import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// What it costs to make many partitions durable at once: the same number of small appends is always under way,
 /// spread over more and more partitions; each acknowledgement sends the next append.
-@Command(
-        name = "sync-cost",
-        mixinStandardHelpOptions = true,
-        description = "What durability costs over many partitions.")
-public final class SyncCost implements Callable<Integer> {
+@Command(name = "sync-cost", description = "What durability costs over many partitions.")
+public final class SyncCost extends Benchmark {
     private static final BrokerId SELF = new BrokerId(1);
 
     @Option(names = "--partitions", split = ",", defaultValue = "1,100,1000", description = "default: ${DEFAULT-VALUE}")
@@ -79,21 +70,17 @@ public final class SyncCost implements Callable<Integer> {
     private Path directory = Path.of("");
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new SyncCost()).execute(args));
+        System.exit(new SyncCost().execute(args));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         System.out.printf("%10s %14s %10s %10s%n", "partitions", "acknowledged/s", "p50 ms", "p99 ms");
         for (var count : partitionCounts) {
-            var folder = Files.createTempDirectory(directory.toAbsolutePath(), "sync-cost-");
-            try {
-                measure(folder, count);
-            } finally {
-                delete(folder);
+            try (var folder = TemporaryDirectory.in(Optional.of(directory))) {
+                measure(folder.path(), count);
             }
         }
-        return 0;
     }
 
     private void measure(Path folder, int count) throws IOException, InterruptedException {
@@ -198,21 +185,5 @@ public final class SyncCost implements Callable<Integer> {
                 send(id);
             }
         }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException e) throws IOException {
-                Files.delete(visited);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -18,17 +16,14 @@ import org.apache.kafka.clients.admin.Admin;
 
 /// An Apache Kafka cluster of combined nodes (KRaft), with the settings that it has by default and the JVM flags of its
 /// own scripts.
-public final class KafkaNodes implements Nodes {
+public final class KafkaNodes extends Nodes {
     private static final long FORMAT_SECONDS_MAX = 60;
     private static final long READY_SECONDS_MAX = 120;
     private static final long LOOK_AGAIN_MILLIS = 100;
     private static final String CLUSTER_ID = "d2VpcmxvZy1iZW5jaC0xMg";
 
-    private final Path folder;
-    private final int nodes;
     private final Map<String, String> settings;
     private final List<Integer> ports;
-    private final TreeMap<Integer, NodeProcess> running = new TreeMap<>();
 
     public KafkaNodes(Path folder, int nodes) throws IOException {
         this(folder, nodes, Map.of());
@@ -36,8 +31,7 @@ public final class KafkaNodes implements Nodes {
 
     /// @param settings of all nodes, beside those by which they find each other
     public KafkaNodes(Path folder, int nodes, Map<String, String> settings) throws IOException {
-        this.folder = folder;
-        this.nodes = nodes;
+        super(folder, nodes);
         this.settings = Map.copyOf(settings);
         this.ports = Ports.free(2 * nodes);
     }
@@ -45,10 +39,13 @@ public final class KafkaNodes implements Nodes {
     @Override
     public void startAll() throws IOException, InterruptedException {
         format();
-        for (int id = 1; id <= nodes; id++) {
+        for (int id = 1; id <= count(); id++) {
             start(id);
         }
-        awaitReady();
+        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", addresses()))) {
+            new Polling(READY_SECONDS_MAX, LOOK_AGAIN_MILLIS)
+                    .until("all of Kafka's nodes answer", () -> nodesThatAnswer(admin) >= count());
+        }
     }
 
     /// Makes the data directories, which comes before the first start.
@@ -57,27 +54,14 @@ public final class KafkaNodes implements Nodes {
         Files.writeString(
                 logging,
                 "<configuration><appender name=\"C\" class=\"ch.qos.logback.core.ConsoleAppender\"><encoder><pattern>%d %p %c %m%n</pattern></encoder></appender><root level=\"WARN\"><appender-ref ref=\"C\"/></root></configuration>\n");
-        for (int id = 1; id <= nodes; id++) {
-            var file = folder.resolve("node-" + id + ".properties");
+        for (int id = 1; id <= count(); id++) {
+            var file = folder().resolve("node-" + id + ".properties");
             try (var writer = Files.newBufferedWriter(file)) {
                 properties(id).store(writer, null);
             }
             var format = java(logging, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file.toString());
-            NodeProcess.start(format, Map.of(), folder.resolve("format-" + id + ".out"))
+            NodeProcess.start(format, Map.of(), folder().resolve("format-" + id + ".out"))
                     .awaitEnd(FORMAT_SECONDS_MAX);
-        }
-    }
-
-    /// Until each answers that it is there.
-    private void awaitReady() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS_MAX);
-        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", addresses()))) {
-            while (nodesThatAnswer(admin) < nodes) {
-                if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException("Kafka did not start within " + READY_SECONDS_MAX + " s");
-                }
-                TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MILLIS);
-            }
         }
     }
 
@@ -91,28 +75,13 @@ public final class KafkaNodes implements Nodes {
 
     @Override
     public void start(int id) throws IOException {
-        var file = folder.resolve("node-" + id + ".properties");
+        var file = folder().resolve("node-" + id + ".properties");
         var command = java(logging(), "kafka.Kafka", file.toString());
-        running.put(id, NodeProcess.start(command, Map.of(), folder.resolve("node-" + id + ".out")));
+        launch(id, command, Map.of());
     }
 
     private Path logging() {
-        return folder.resolve("logback.xml");
-    }
-
-    @Override
-    public NodeProcess process(int id) {
-        return Optional.ofNullable(running.get(id)).orElseThrow();
-    }
-
-    @Override
-    public Path folder() {
-        return folder;
-    }
-
-    @Override
-    public int count() {
-        return nodes;
+        return folder().resolve("logback.xml");
     }
 
     private static List<String> java(Path logging, String main, String... arguments) {
@@ -134,7 +103,7 @@ public final class KafkaNodes implements Nodes {
     }
 
     private Properties properties(int id) {
-        var voters = IntStream.rangeClosed(1, nodes)
+        var voters = IntStream.rangeClosed(1, count())
                 .mapToObj(node -> node + "@127.0.0.1:" + ports.get(2 * node - 1))
                 .collect(Collectors.joining(","));
         var own = "PLAINTEXT://" + address(id);
@@ -148,21 +117,12 @@ public final class KafkaNodes implements Nodes {
         properties.setProperty("controller.listener.names", "CONTROLLER");
         properties.setProperty("inter.broker.listener.name", "PLAINTEXT");
         properties.setProperty("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
-        properties.setProperty("log.dirs", folder.resolve("node-" + id).toString());
+        properties.setProperty("log.dirs", folder().resolve("node-" + id).toString());
         return properties;
     }
 
-    private String address(int id) {
-        return "127.0.0.1:" + ports.get(2 * (id - 1));
-    }
-
-    /// Where clients reach the nodes.
-    public String addresses() {
-        return IntStream.rangeClosed(1, nodes).mapToObj(this::address).collect(Collectors.joining(","));
-    }
-
     @Override
-    public void close() {
-        running.values().forEach(NodeProcess::kill);
+    public String address(int id) {
+        return "127.0.0.1:" + ports.get(2 * (id - 1));
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,18 @@ public final class NodeProcess {
         // A benchmark that is interrupted leaves no nodes behind.
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         return new NodeProcess(process, output);
+    }
+
+    /// Returns the command that runs a class of the benchmarks in a JVM of its own.
+    public static List<String> java(List<String> options, Class<?> main, String... arguments) {
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow"));
+        command.addAll(options);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     /// Waits for a line that begins so.

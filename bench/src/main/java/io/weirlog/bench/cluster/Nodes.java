@@ -1,31 +1,80 @@
 package io.weirlog.bench.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Nodes of one cluster, each a process, numbered from 1 on.
-public interface Nodes extends AutoCloseable {
-    int count();
+public abstract class Nodes implements AutoCloseable {
+    private static final Polling DELETION = new Polling(120, 100);
 
-    void startAll() throws IOException, InterruptedException;
+    private final Path folder;
+    private final int count;
+    private final TreeMap<Integer, NodeProcess> running = new TreeMap<>();
+
+    Nodes(Path folder, int count) {
+        this.folder = folder;
+        this.count = count;
+    }
+
+    public abstract void startAll() throws IOException, InterruptedException;
 
     /// Starts a node that was stopped or killed.
-    void start(int id) throws IOException, InterruptedException;
+    public abstract void start(int id) throws IOException, InterruptedException;
 
-    NodeProcess process(int id);
+    /// Where clients reach a node.
+    public abstract String address(int id);
+
+    /// The addresses of all nodes, separated by commas.
+    public final String addresses() {
+        return IntStream.rangeClosed(1, count).mapToObj(this::address).collect(Collectors.joining(","));
+    }
+
+    public final int count() {
+        return count;
+    }
 
     /// Where all of them keep their data.
-    Path folder();
+    final Path folder() {
+        return folder;
+    }
+
+    final void launch(int id, List<String> command, Map<String, String> environment) throws IOException {
+        running.put(id, NodeProcess.start(command, environment, folder.resolve("node-" + id + ".out")));
+    }
+
+    public final NodeProcess process(int id) {
+        return Optional.ofNullable(running.get(id)).orElseThrow();
+    }
 
     /// Processor time that all have used so far.
-    default Duration cpu() {
-        return IntStream.rangeClosed(1, count())
-                .mapToObj(id -> process(id).cpu())
-                .reduce(Duration.ZERO, Duration::plus);
+    public final Duration cpu() {
+        return running.values().stream().map(NodeProcess::cpu).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /// Waits until the nodes have deleted all partitions of a topic.
+    public final void awaitGone(String topic) throws IOException, InterruptedException {
+        DELETION.until("the files of " + topic + " are deleted", () -> !mayHave(topic));
+    }
+
+    private boolean mayHave(String topic) throws IOException {
+        try (var paths = Files.walk(folder)) {
+            return paths.anyMatch(path -> String.valueOf(path.getFileName()).startsWith(topic + "-"));
+        } catch (UncheckedIOException e) {
+            return true; // Something was deleted while it looked.
+        }
     }
 
     @Override
-    void close();
+    public final void close() {
+        running.values().forEach(NodeProcess::kill);
+    }
 }

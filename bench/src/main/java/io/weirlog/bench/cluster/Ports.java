@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Ports of the loopback interface that were free a moment ago.
-final class Ports {
+public final class Ports {
     private Ports() {}
 
-    static List<Integer> free(int count) throws IOException {
+    public static List<Integer> free(int count) throws IOException {
         var probes = new ArrayList<ServerSocket>();
         try {
             var ports = new ArrayList<Integer>();

@@ -13,18 +13,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// A Weirlog cluster: each node a `weirlog server`, started by the launcher as a user starts it.
-public final class WeirlogNodes implements Nodes {
+public final class WeirlogNodes extends Nodes {
     private static final long READY_SECONDS_MAX = 60;
     private static final int PORTS_EACH = 4;
     /// Among the options of the JVM: the folder `deploy/target/weirlog` of another checkout, whose program is run.
     private static final Pattern OTHER_BUILD = Pattern.compile("-Dweirlog\\.build=(\\S+)");
 
-    private final Path folder;
     private final List<String> roles;
     private final Map<String, String> settings;
     private final Extras extras;
     private final List<Integer> ports;
-    private final TreeMap<Integer, NodeProcess> running = new TreeMap<>();
 
     /// What not every benchmark needs.
     ///
@@ -42,8 +40,8 @@ public final class WeirlogNodes implements Nodes {
 
     public WeirlogNodes(Path folder, List<String> roles, Map<String, String> settings, Extras extras)
             throws IOException {
+        super(folder, roles.size());
         this.extras = extras;
-        this.folder = folder;
         this.roles = List.copyOf(roles);
         this.settings = Map.copyOf(settings);
         this.ports = Ports.free(PORTS_EACH * roles.size());
@@ -104,7 +102,7 @@ public final class WeirlogNodes implements Nodes {
         all.put("node.id", Integer.toString(id));
         all.put("roles", roles.get(id - 1));
         all.put("cluster.id", "bench");
-        all.put("data.dir", folder.resolve("node-" + id).toString());
+        all.put("data.dir", folder().resolve("node-" + id).toString());
         all.put("client.host", "127.0.0.1");
         all.put("client.port", Integer.toString(port(id, 0)));
         all.put("internal.port", Integer.toString(port(id, 1)));
@@ -124,7 +122,7 @@ public final class WeirlogNodes implements Nodes {
         environment.put(
                 "WEIRLOG_JAVA_OPTS",
                 Optional.ofNullable(System.getenv("WEIRLOG_JAVA_OPTS")).orElse("-Xmx1g") + " " + extras.javaOptions());
-        running.put(id, NodeProcess.start(command, environment, folder.resolve("node-" + id + ".out")));
+        launch(id, command, environment);
     }
 
     private String quorum() {
@@ -138,16 +136,11 @@ public final class WeirlogNodes implements Nodes {
         process(id).awaitLine("ready ", READY_SECONDS_MAX);
     }
 
-    @Override
-    public NodeProcess process(int id) {
-        return Optional.ofNullable(running.get(id)).orElseThrow();
-    }
-
     private int port(int id, int which) {
         return ports.get(PORTS_EACH * (id - 1) + which);
     }
 
-    /// Where clients reach a node.
+    @Override
     public String address(int id) {
         return "127.0.0.1:" + port(id, 0);
     }
@@ -159,23 +152,8 @@ public final class WeirlogNodes implements Nodes {
                 .collect(Collectors.joining(","));
     }
 
-    @Override
-    public Path folder() {
-        return folder;
-    }
-
-    @Override
-    public int count() {
-        return roles.size();
-    }
-
     /// SIGTERM, and waits for the end.
     public void terminate(int id) throws InterruptedException {
         process(id).terminate();
-    }
-
-    @Override
-    public void close() {
-        running.values().forEach(NodeProcess::kill);
     }
 }

@@ -1,22 +1,19 @@
 package io.weirlog.bench.failover;
 
+import io.weirlog.bench.Benchmark;
+import io.weirlog.bench.cluster.Ports;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,10 +21,8 @@ import picocli.CommandLine.Option;
 /// which the next one has answered a command: elected, its log applied, and that command committed.
 @Command(
         name = "bench/failover",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure how soon after kill -9 of the active controller, or of a broker, others take over.")
-final class Failover implements Callable<Integer> {
+final class Failover extends Benchmark {
     private static final long EVENT_SECONDS_MAX = 60;
 
     @Option(names = "--runs", defaultValue = "20", description = "How often to kill; default ${DEFAULT-VALUE}.")
@@ -47,24 +42,25 @@ final class Failover implements Callable<Integer> {
     private final TreeMap<Integer, VoterProcess> processes = new TreeMap<>();
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Failover()).execute(arguments));
+        System.exit(new Failover().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         if (led.isEmpty()) {
-            killControllers();
+            try (var directory = TemporaryDirectory.create()) {
+                killControllers(directory.path());
+            }
         }
         for (int partitions : led) {
             report(partitions + " partitions", new LeaderFailover(partitions, runs).run());
         }
-        return CommandLine.ExitCode.OK;
     }
 
-    private void killControllers() throws Exception {
-        var directory = Files.createTempDirectory("weirlog-failover");
+    private void killControllers(Path directory) throws Exception {
+        var ports = Ports.free(voters);
         var addresses = IntStream.rangeClosed(1, voters)
-                .mapToObj(id -> id + "@localhost:" + freePort())
+                .mapToObj(id -> id + "@localhost:" + ports.get(id - 1))
                 .collect(Collectors.joining(","));
         try {
             for (int id = 1; id <= voters; id++) {
@@ -91,7 +87,6 @@ final class Failover implements Callable<Integer> {
             report("controllers", millis);
         } finally {
             processes.values().forEach(VoterProcess::kill);
-            delete(directory);
         }
     }
 
@@ -133,21 +128,5 @@ final class Failover implements Callable<Integer> {
                 sorted.getFirst(),
                 sorted.get(sorted.size() / 2),
                 sorted.getLast());
-    }
-
-    private static int freePort() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new IllegalStateException("no free port", e);
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (var paths = Files.walk(directory)) {
-            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -1,19 +1,18 @@
 package io.weirlog.bench.failover;
 
-import io.weirlog.bench.cluster.Folders;
+import io.weirlog.bench.cluster.Polling;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Kills a broker that leads all partitions, again and again. Counted from the kill to the moment at which the other
@@ -36,9 +35,11 @@ final class LeaderFailover {
 
     /// The milliseconds of each run.
     List<Double> run() throws IOException, InterruptedException {
-        var folder = Files.createTempDirectory("weirlog-failover");
-        try (var nodes = new WeirlogNodes(
-                folder, List.of("controller", "broker", "broker"), Map.of("auto.leader.rebalance.enable", "false"))) {
+        try (var folder = TemporaryDirectory.create();
+                var nodes = new WeirlogNodes(
+                        folder.path(),
+                        List.of("controller", "broker", "broker"),
+                        Map.of("auto.leader.rebalance.enable", "false"))) {
             nodes.startAll();
             create(nodes.address(FIRST));
             nodes.terminate(SECOND);
@@ -63,8 +64,6 @@ final class LeaderFailover {
                 leader = heir;
             }
             return millis;
-        } finally {
-            Folders.delete(folder);
         }
     }
 
@@ -96,13 +95,14 @@ final class LeaderFailover {
 
     /// Until both are in sync everywhere.
     private static void awaitWell(WeirlogNodes nodes, int through) throws InterruptedException, IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STEP_SECONDS_MAX);
         try (var client = client(nodes.address(through))) {
-            while (!client.admin().checkHealth().isEmpty()) {
-                if (System.nanoTime() > deadline) {
-                    throw new IOException(client.admin().checkHealth().toString());
-                }
-                TimeUnit.MILLISECONDS.sleep(100);
+            try {
+                new Polling(STEP_SECONDS_MAX, 100)
+                        .until(
+                                "the cluster is healthy",
+                                () -> client.admin().checkHealth().isEmpty());
+            } catch (IOException e) {
+                throw new IOException(client.admin().checkHealth().toString(), e);
             }
         }
     }
@@ -116,22 +116,13 @@ final class LeaderFailover {
 
     private static void await(WeirlogClient client, int id, String what, Predicate<BrokerDescription> condition)
             throws InterruptedException, IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STEP_SECONDS_MAX);
-        while (true) {
+        new Polling(STEP_SECONDS_MAX, 1).until("broker " + id + ": " + what, () -> {
             try {
-                var broker = client.admin().describeCluster().brokers().stream()
-                        .filter(one -> one.id().value() == id)
-                        .findFirst();
-                if (broker.filter(condition).isPresent()) {
-                    return;
-                }
+                return client.admin().describeCluster().brokers().stream()
+                        .anyMatch(one -> one.id().value() == id && condition.test(one));
             } catch (WeirlogException e) {
-                // Not now.
+                return false;
             }
-            if (System.nanoTime() > deadline) {
-                throw new IOException("broker " + id + ": not true within " + STEP_SECONDS_MAX + " s: " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.bench.failover;
 
+import io.weirlog.bench.cluster.NodeProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,14 +23,9 @@ final class VoterProcess {
     }
 
     static VoterProcess start(Path directory, int id, String voters, Queue<Event> events) throws IOException {
-        var process = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-Xmx256m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Voter.class.getName(),
+        var process = new ProcessBuilder(NodeProcess.java(
+                        List.of("-Xmx256m"),
+                        Voter.class,
                         directory.resolve("voter-" + id).toString(),
                         Integer.toString(id),
                         voters))

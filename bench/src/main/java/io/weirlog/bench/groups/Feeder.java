@@ -1,5 +1,6 @@
 package io.weirlog.bench.groups;
 
+import io.weirlog.bench.cluster.Cluster;
 import java.util.concurrent.TimeUnit;
 
 /// Writes a record to each partition again and again, which carries the time at which it was written.
@@ -17,7 +18,7 @@ final class Feeder implements AutoCloseable {
             while (!Thread.interrupted()) {
                 var value = Members.stamp(System.nanoTime());
                 for (int partition = 0; partition < partitions; partition++) {
-                    cluster.send(topic, partition, value);
+                    var _ = cluster.send(topic, partition, value);
                 }
                 TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
             }

@@ -1,6 +1,7 @@
 package io.weirlog.bench.groups;
 
 import io.weirlog.bench.Figures;
+import io.weirlog.bench.cluster.Cluster;
 import io.weirlog.bench.cluster.NodeProcess;
 import io.weirlog.bench.groups.Members.Joining;
 import io.weirlog.bench.groups.Members.Member;
@@ -86,15 +87,9 @@ final class GroupRun {
 
     private NodeProcess victim(String instance) throws Exception {
         var joining = joining("killed", instance);
-        var command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Victim.class.getName(),
+        var command = NodeProcess.java(
+                List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+                Victim.class,
                 name,
                 cluster.addresses(),
                 joining.group(),

@@ -1,24 +1,27 @@
 package io.weirlog.bench.groups;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
-import java.nio.file.Files;
+import io.weirlog.bench.cluster.Cluster;
+import io.weirlog.bench.cluster.KafkaCluster;
+import io.weirlog.bench.cluster.TemporaryDirectory;
+import io.weirlog.bench.cluster.WeirlogCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Kills and restarts members of a large group, in Weirlog and in Kafka by turns.
 @Command(
         name = "bench/groups",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure how soon a group goes on without one of its members, and what moves.")
-public final class Groups implements Callable<Integer> {
+public final class Groups extends Benchmark {
     static final String KAFKA = "kafka";
+
+    /// Kafka's default.
+    private static final long KAFKA_HEARTBEAT_MILLIS = 5_000;
 
     @Option(
             names = "--only",
@@ -52,11 +55,11 @@ public final class Groups implements Callable<Integer> {
     private boolean stops;
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Groups()).execute(arguments));
+        System.exit(new Groups().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         if (partitions % members != 0) {
             throw new IllegalArgumentException("--partitions must be a multiple of --members");
         }
@@ -65,14 +68,12 @@ public final class Groups implements Callable<Integer> {
         for (var round = 1; round <= rounds; round++) {
             for (var name : only) {
                 System.err.printf("round %d of %d: %s%n", round, rounds, name);
-                var folder = Files.createTempDirectory("weirlog-groups");
-                try (var cluster = start(name, folder, session)) {
+                try (var folder = TemporaryDirectory.create();
+                        var cluster = start(name, folder.path(), session)) {
                     var size = new GroupRun.Size(members, partitions, session);
-                    var run = new GroupRun(name, cluster, size, folder, figures, stops);
+                    var run = new GroupRun(name, cluster, size, folder.path(), figures, stops);
                     run.kills(kills);
                     run.rollingRestart();
-                } finally {
-                    Folders.delete(folder);
                 }
             }
         }
@@ -80,10 +81,21 @@ public final class Groups implements Callable<Integer> {
                 "%d members, %d partitions, session timeout %d s, %d nodes, %d rounds (lowest–highest, ×: of Kafka's)%n%n",
                 members, partitions, sessionSeconds, nodes, rounds);
         figures.print(System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private Cluster start(String name, Path folder, Duration session) throws Exception {
-        return name.equals(KAFKA) ? new KafkaCluster(folder, nodes, session) : new WeirlogCluster(folder, nodes);
+        if (!name.equals(KAFKA)) {
+            return new WeirlogCluster(folder, nodes, "page-cache");
+        }
+        // Kafka's broker sets the session timeout of all members, and by default would not let it be as short.
+        var millis = Long.toString(session.toMillis());
+        var heartbeat = Long.toString(Math.min(KAFKA_HEARTBEAT_MILLIS, session.toMillis() / 2));
+        var settings = Map.of(
+                "group.consumer.session.timeout.ms", millis,
+                "group.consumer.min.session.timeout.ms", millis,
+                "group.consumer.heartbeat.interval.ms", heartbeat,
+                "group.consumer.min.heartbeat.interval.ms", heartbeat,
+                "offsets.topic.replication.factor", Integer.toString(nodes));
+        return new KafkaCluster(folder, nodes, settings);
     }
 }

@@ -6,24 +6,21 @@ import static io.weirlog.bench.load.Contenders.KAFKA_PORT;
 import static io.weirlog.bench.load.Contenders.KAFKA_PORT_FSYNC;
 import static io.weirlog.bench.load.Contenders.PAGE_CACHE;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
 import io.weirlog.record.Compression;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Measures everything that Weirlog has a goal for, and prints each figure beside its goal.
 @Command(
         name = "bench/all",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure three nodes and one beside Kafka, and what size costs; tell which goals are met.")
-public final class All implements Callable<Integer> {
+public final class All extends Benchmark {
     private static final int RECORD_BYTES = 1024;
     private static final int SMALL_RECORD_BYTES = 100;
     private static final int RATE = 1_000;
@@ -76,18 +73,17 @@ public final class All implements Callable<Integer> {
     }
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new All()).execute(arguments));
+        System.exit(new All().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var effort = quick
                 ? new Effort(rounds.orElse(1), 32, Duration.ZERO, Duration.ofSeconds(2))
                 : new Effort(rounds.orElse(15), 256, Duration.ofSeconds(60), Duration.ofSeconds(3));
         print("Three nodes, three replicas, acks=all", measure(3, effort), GOALS);
         print("One node", measure(1, effort), GOALS_OF_ONE);
         SizeCost.print(effort.rounds(), effort.warmUp(), System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private static Goals withGoalsOfKafkaPort(Goals goals) {

@@ -1,7 +1,6 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
 import io.weirlog.bench.cluster.ThreadUse;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
@@ -66,7 +65,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         contender.createTopic(topic, partitions, nodes);
         use.of(new Workload(contender, topic, recordBytes));
         contender.deleteTopic(topic);
-        Folders.awaitGone(contender.nodes().folder(), topic);
+        contender.nodes().awaitGone(topic);
     }
 
     /// Sends small and large requests of each kind, in turns, until the time is over. Three nodes on two

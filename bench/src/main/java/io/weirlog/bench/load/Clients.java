@@ -1,5 +1,6 @@
 package io.weirlog.bench.load;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
@@ -9,8 +10,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,10 +17,8 @@ import picocli.CommandLine.Option;
 /// turns.
 @Command(
         name = "bench/clients",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure the clients' processor time and allocations per record, and latency from end to end.")
-public final class Clients implements Callable<Integer> {
+public final class Clients extends Benchmark {
     private static final int BATCH_BYTES = 256 * 1024;
     private static final Duration LINGER = Duration.ofMillis(5);
 
@@ -77,13 +74,11 @@ public final class Clients implements Callable<Integer> {
     private Optional<Path> directory = Optional.empty();
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Clients())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+        System.exit(new Clients().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var figures = new Figures(only, Contenders.KAFKA);
         try (var contenders = Contenders.start(only, nodes, directory)) {
             if (cases.contains(Case.CPU)) {
@@ -105,7 +100,6 @@ public final class Clients implements Callable<Integer> {
                 "%d B, %d nodes, %d partitions; medians of %d rounds (lowest–highest, ×: of Kafka's)%n%n",
                 recordBytes, nodes, partitions, rounds);
         figures.print(System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private interface Result {

@@ -1,6 +1,6 @@
 package io.weirlog.bench.load;
 
-import io.weirlog.bench.cluster.Folders;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,14 +26,14 @@ final class Contenders implements AutoCloseable {
 
     static final String AUTH_ON = "weirlog auth on";
 
-    private final Path folder;
+    private final TemporaryDirectory folder;
     private final SequencedMap<String, Contender> started = new LinkedHashMap<>();
 
     interface Step {
         void of(String name, Contender contender) throws Exception;
     }
 
-    private Contenders(Path folder) {
+    private Contenders(TemporaryDirectory folder) {
         this.folder = folder;
     }
 
@@ -49,10 +49,11 @@ final class Contenders implements AutoCloseable {
 
     private static Contenders start(
             List<String> names, UnaryOperator<String> kindOf, int nodes, Optional<Path> directory) throws Exception {
-        var contenders = new Contenders(folder(directory));
+        var contenders = new Contenders(TemporaryDirectory.in(directory));
         try {
             for (var name : names) {
-                var folder = Files.createDirectory(contenders.folder.resolve("cluster-" + contenders.started.size()));
+                var folder =
+                        Files.createDirectory(contenders.folder.path().resolve("cluster-" + contenders.started.size()));
                 contenders.started.put(name, start(kindOf.apply(name), folder, nodes));
             }
             return contenders;
@@ -64,14 +65,16 @@ final class Contenders implements AutoCloseable {
 
     /// One cluster of Weirlog, with both kinds of clients and both classes of durability, and one of Kafka.
     static Contenders startTwoClusters(int nodes) throws Exception {
-        var contenders = new Contenders(folder(Optional.empty()));
+        var contenders = new Contenders(TemporaryDirectory.create());
         try {
-            var folder = Files.createDirectory(contenders.folder.resolve("weirlog"));
+            var folder = Files.createDirectory(contenders.folder.path().resolve("weirlog"));
             var weirlog = WeirlogNodes.started(folder, nodes, Map.of(), new WeirlogNodes.Extras(true, ""));
             contenders.started.put(FSYNC, new WeirlogContender(weirlog, "fsync"));
             contenders.started.put(PAGE_CACHE, new WeirlogContender(weirlog, "page-cache"));
             // In the middle, so that its turn is next to those that have its guarantee.
-            contenders.started.put(KAFKA, start(KAFKA, Files.createDirectory(contenders.folder.resolve(KAFKA)), nodes));
+            contenders.started.put(
+                    KAFKA,
+                    start(KAFKA, Files.createDirectory(contenders.folder.path().resolve(KAFKA)), nodes));
             contenders.started.put(KAFKA_PORT, KafkaContender.withWeirlog(weirlog, "page-cache"));
             contenders.started.put(KAFKA_PORT_FSYNC, KafkaContender.withWeirlog(weirlog, "fsync"));
             return contenders;
@@ -83,12 +86,6 @@ final class Contenders implements AutoCloseable {
 
     List<String> names() {
         return List.copyOf(started.keySet());
-    }
-
-    static Path folder(Optional<Path> directory) throws Exception {
-        return directory.isPresent()
-                ? Files.createTempDirectory(directory.get(), "weirlog-load")
-                : Files.createTempDirectory("weirlog-load");
     }
 
     /// @param name and behind it options of Weirlog's JVMs, `weirlog fsync -XX:+UseZGC`, or settings of Kafka's
@@ -139,10 +136,6 @@ final class Contenders implements AutoCloseable {
     @Override
     public void close() throws IOException {
         started.values().forEach(Contender::close);
-        try {
-            Folders.delete(folder);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        folder.close();
     }
 }

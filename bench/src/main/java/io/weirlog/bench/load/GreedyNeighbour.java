@@ -1,8 +1,9 @@
 package io.weirlog.bench.load;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
 import io.weirlog.bench.cluster.NodeProcess;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.QuotaKey;
@@ -12,25 +13,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Measures a client that writes little: alone, and beside one that writes as much as it can, with a quota and without.
 @Command(
         name = "bench/quotas",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure what a well-behaved client notices of a greedy one, and how exactly a quota holds.")
-public final class GreedyNeighbour implements Callable<Integer> {
+public final class GreedyNeighbour extends Benchmark {
     private static final String MODEST = "modest";
     private static final int RECORD_BYTES = 1024;
     private static final int BATCH_BYTES = 128 * 1024;
@@ -92,25 +88,21 @@ public final class GreedyNeighbour implements Callable<Integer> {
     private List<Case> cases = List.of();
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new GreedyNeighbour())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+        System.exit(new GreedyNeighbour().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var figures = new Figures(cases.stream().map(Case::title).toList(), Case.ALONE.title());
-        var folder = Files.createTempDirectory("weirlog-quotas");
-        try (var cluster = new WeirlogContender(folder, nodeCount, durability, "")) {
+        try (var folder = TemporaryDirectory.create();
+                var cluster = new WeirlogContender(folder.path(), nodeCount, durability, "")) {
             cluster.createTopic(MODEST, 2 * nodeCount, nodeCount);
             for (var round = 1; round <= rounds; round++) {
                 for (var each : cases) {
                     System.err.printf("round %d of %d: %s%n", round, rounds, each.title());
-                    measure(each, cluster, folder, figures);
+                    measure(each, cluster, folder.path(), figures);
                 }
             }
-        } finally {
-            Folders.delete(folder);
         }
         System.out.printf(
                 "%d records of 1 KiB a second, %d nodes, %s, a quota of %.1f MB/s on each; medians of %d rounds"
@@ -119,7 +111,6 @@ public final class GreedyNeighbour implements Callable<Integer> {
         figures.print(System.out);
         System.out.println();
         new Goals().atMost(SLOWER_MAX, "p99 ms", Case.LIMITED.title()).print(figures, System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private void measure(Case each, WeirlogContender cluster, Path folder, Figures figures)
@@ -180,10 +171,7 @@ public final class GreedyNeighbour implements Callable<Integer> {
     }
 
     private static NodeProcess start(String address, String topic, Path output) throws IOException {
-        var java = ProcessHandle.current().info().command().orElse("java");
-        var command = new ArrayList<>(List.of(java, "--enable-native-access=ALL-UNNAMED", "-Xmx512m"));
-        command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(GreedyClient.class.getName(), address, topic));
+        var command = NodeProcess.java(List.of("-Xmx512m"), GreedyClient.class, address, topic);
         return NodeProcess.start(command, Map.of(), output);
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.bench.load;
 
 import io.weirlog.bench.cluster.KafkaNodes;
 import io.weirlog.bench.cluster.Nodes;
+import io.weirlog.bench.cluster.Polling;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -92,13 +93,7 @@ final class KafkaContender implements Contender {
         configs.put("min.insync.replicas", Integer.toString(Contender.minInSync(replicas)));
         var wanted = new NewTopic(topic, partitions, (short) replicas).configs(configs);
         admin.createTopics(List.of(wanted)).all().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(ANSWER_SECONDS_MAX);
-        while (!isLed(topic, partitions)) {
-            if (System.nanoTime() > deadline) {
-                throw new IllegalStateException(topic + " has no leaders");
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        new Polling(ANSWER_SECONDS_MAX, 50).until(topic + " has leaders", () -> isLed(topic, partitions));
     }
 
     /// Whether all leaders answer: a broker may be named as the leader before it knows of that, and a producer that

@@ -1,8 +1,8 @@
 package io.weirlog.bench.load;
 
+import io.weirlog.bench.cluster.Polling;
 import io.weirlog.bench.load.Contender.Writing;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -85,13 +85,8 @@ final class LeaderLoss {
     }
 
     private void awaitInSync() throws Exception {
-        var deadline = System.nanoTime() + Duration.ofSeconds(STEP_SECONDS_MAX).toNanos();
-        while (!contender.isInSync(TOPIC)) {
-            if (System.nanoTime() > deadline) {
-                throw new IllegalStateException(TOPIC + ": the replicas are not in sync");
-            }
-            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MILLIS);
-        }
+        new Polling(STEP_SECONDS_MAX, LOOK_AGAIN_MILLIS)
+                .until("the replicas are in sync", () -> contender.isInSync(TOPIC));
     }
 
     /// When records were acknowledged. The first second does not count: connections are made then.

@@ -1,5 +1,6 @@
 package io.weirlog.bench.load;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
 import io.weirlog.record.Compression;
 import java.nio.file.Path;
@@ -9,18 +10,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Measures clusters of real processes under load, Weirlog and Kafka by turns: medians of several rounds.
 @Command(
         name = "bench/load",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure throughput, latency, transactions, failover and idle nodes, beside Kafka.")
-public final class Load implements Callable<Integer> {
+public final class Load extends Benchmark {
 
     private enum Case {
         THROUGHPUT,
@@ -104,13 +101,11 @@ public final class Load implements Callable<Integer> {
     private Optional<Path> directory = Optional.empty();
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Load())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+        System.exit(new Load().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var figures = Figures.comparedByRounds(only, only.getLast());
         var measured = new Cases(
                 figures,
@@ -139,7 +134,6 @@ public final class Load implements Callable<Integer> {
                         + " (lowest–highest); ×: of the last column in the same round, median (95 %% confidence)%n%n",
                 nodes, partitions, acks, idempotent, compression, rounds, mebibytes);
         figures.print(System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private void measure(Contenders contenders, Cases measured) throws Exception {

@@ -1,7 +1,7 @@
 package io.weirlog.bench.load;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
 import java.nio.file.Path;
@@ -10,9 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,10 +19,8 @@ import picocli.CommandLine.Option;
 /// their rates by more than the rights do.
 @Command(
         name = "bench/rights",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure throughput with auth.mode=on beside off, with 10,000 rules in both.")
-public final class Rights implements Callable<Integer> {
+public final class Rights extends Benchmark {
     private static final int BATCH_BYTES = 256 * 1024;
     private static final int SMALLEST_BATCH_BYTES = 256;
     /// Two of them do not fit into the smallest batch.
@@ -68,11 +64,11 @@ public final class Rights implements Callable<Integer> {
     private Optional<Path> directory = Optional.empty();
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Rights()).execute(arguments));
+        System.exit(new Rights().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var names = List.of(Contenders.AUTH_OFF, Contenders.AUTH_ON);
         var figures = Figures.comparedByRounds(names, Contenders.AUTH_OFF);
         for (var start = 1; start <= starts; start++) {
@@ -89,7 +85,6 @@ public final class Rights implements Callable<Integer> {
                 .atLeast(LEAST, CONSUME + RATE, Contenders.AUTH_ON)
                 .atLeast(LEAST, PRODUCE_EACH + RATE, Contenders.AUTH_ON)
                 .print(figures, System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private void startAndMeasure(List<String> names, Figures figures) throws Exception {
@@ -125,7 +120,7 @@ public final class Rights implements Callable<Integer> {
         }
         contenders.inTurn(round, (_, contender) -> {
             contender.deleteTopic(topic);
-            Folders.awaitGone(contender.nodes().folder(), topic);
+            contender.nodes().awaitGone(topic);
         });
     }
 

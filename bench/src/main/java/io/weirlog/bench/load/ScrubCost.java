@@ -1,7 +1,8 @@
 package io.weirlog.bench.load;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.client.NewTopic;
@@ -13,10 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,10 +27,8 @@ import picocli.CommandLine.Option;
 /// within a pass.
 @Command(
         name = "bench/scrub",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure throughput while the scrubber reads at its default rate, beside that while it rests.")
-public final class ScrubCost implements Callable<Integer> {
+public final class ScrubCost extends Benchmark {
     private static final String RESTING = "scrubber rests";
     private static final String READING = "scrubber reads";
     private static final String PRODUCE = "produce, records/s";
@@ -79,21 +76,19 @@ public final class ScrubCost implements Callable<Integer> {
     private record Pass(long beganMillis, long endMillis) {}
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new ScrubCost()).execute(arguments));
+        System.exit(new ScrubCost().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var figures = Figures.comparedByRounds(List.of(RESTING, READING), RESTING);
-        var folder = Contenders.folder(directory);
         var settings = Map.of("scrub.interval", INTERVAL_MILLIS + "ms");
         int counted;
-        try (var node =
-                new WeirlogContender(WeirlogNodes.started(folder, 1, settings, WeirlogNodes.Extras.NONE), durability)) {
+        try (var folder = TemporaryDirectory.in(directory);
+                var node = new WeirlogContender(
+                        WeirlogNodes.started(folder.path(), 1, settings, WeirlogNodes.Extras.NONE), durability)) {
             prepare(node);
-            counted = measure(node, folder.resolve("node-1/partitions/scrub-checkpoint"), figures);
-        } finally {
-            Folders.delete(folder);
+            counted = measure(node, folder.path().resolve("node-1/partitions/scrub-checkpoint"), figures);
         }
         System.out.printf(
                 "%d B, 1 node, %d partitions, %s; medians of the %d of %d rounds whose turns fitted (lowest–highest); ×: of"
@@ -107,7 +102,6 @@ public final class ScrubCost implements Callable<Integer> {
                     .atLeast(LEAST, CONSUME, READING)
                     .print(figures, System.out);
         }
-        return CommandLine.ExitCode.OK;
     }
 
     private void prepare(WeirlogContender node) throws Exception {
@@ -161,7 +155,7 @@ public final class ScrubCost implements Callable<Integer> {
         }
         var turn = new Turn(produced, workload.consume(records), System.currentTimeMillis());
         node.deleteTopic(topic);
-        Folders.awaitGone(node.nodes().folder(), topic);
+        node.nodes().awaitGone(topic);
         return turn;
     }
 

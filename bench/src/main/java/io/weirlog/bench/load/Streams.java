@@ -1,25 +1,21 @@
 package io.weirlog.bench.load;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Measures one node before and after thousands of readers have come that wait for records.
 @Command(
         name = "bench/streams",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure what thousands of waiting readers cost a node, and a reader among them.")
-public final class Streams implements Callable<Integer> {
+public final class Streams extends Benchmark {
     private static final int PARTITIONS = 100;
     private static final int BATCH_BYTES = 128 * 1024;
     private static final double MEBIBYTE = 1 << 20;
@@ -51,26 +47,23 @@ public final class Streams implements Callable<Integer> {
     private int recordBytes;
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Streams()).execute(arguments));
+        System.exit(new Streams().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var figures = new Figures(only, Contenders.KAFKA);
         for (var round = 1; round <= rounds; round++) {
             for (var name : only) {
                 System.err.printf("round %d of %d: %s%n", round, rounds, name);
-                var folder = Contenders.folder(Optional.empty());
-                try (var contender = Contenders.start(name, folder, 1)) {
+                try (var folder = TemporaryDirectory.create();
+                        var contender = Contenders.start(name, folder.path(), 1)) {
                     measure(name, contender, figures);
-                } finally {
-                    Folders.delete(folder);
                 }
             }
         }
         System.out.printf("One node; medians of %d rounds (lowest–highest, ×: of Kafka's)%n%n", rounds);
         figures.print(System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private void measure(String name, Contender contender, Figures figures) throws Exception {

@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
 
 final class WeirlogContender implements Contender {
     private final String durability;
@@ -58,10 +57,7 @@ final class WeirlogContender implements Contender {
             WeirlogNodes nodes, String durability, java.util.function.Consumer<WeirlogClient.Builder> access) {
         this.durability = durability;
         this.nodes = nodes;
-        var builder = WeirlogClient.builder()
-                .bootstrap(IntStream.rangeClosed(1, nodes.count())
-                        .mapToObj(nodes::address)
-                        .toArray(String[]::new));
+        var builder = WeirlogClient.builder().bootstrap(nodes.addresses().split(","));
         access.accept(builder);
         client = builder.build();
     }

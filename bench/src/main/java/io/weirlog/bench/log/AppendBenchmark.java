@@ -1,6 +1,7 @@
 package io.weirlog.bench.log;
 
 import com.sun.management.ThreadMXBean;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -74,6 +75,6 @@ public class AppendBenchmark {
     @TearDown(Level.Invocation)
     public void close() throws IOException {
         Objects.requireNonNull(opened).close();
-        SampleBatches.delete(directory);
+        new TemporaryDirectory(directory).close();
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.bench.log;
 
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
@@ -96,6 +97,6 @@ public class CompactionBenchmark {
     @TearDown(Level.Invocation)
     public void delete() throws IOException {
         Objects.requireNonNull(log).close();
-        SampleBatches.delete(directory);
+        new TemporaryDirectory(directory).close();
     }
 }

@@ -1,23 +1,19 @@
 package io.weirlog.bench.log;
 
+import io.weirlog.bench.Benchmark;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.openjdk.jmh.runner.RunnerException;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Runs the benchmarks of the log engine round by round, contenders in turn within each, and prints one table.
-@Command(
-        name = "log",
-        mixinStandardHelpOptions = true,
-        description = "Measures the log engine beside Kafka's log classes and a bare file.")
-public final class LogBench implements Callable<Integer> {
+@Command(name = "log", description = "Measures the log engine beside Kafka's log classes and a bare file.")
+public final class LogBench extends Benchmark {
     @Option(names = "--rounds", description = "Rounds; each figure is the median of all their runs. Default 3.")
     private int rounds = 3;
 
@@ -33,13 +29,11 @@ public final class LogBench implements Callable<Integer> {
     private final PrintStream out = System.out;
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new LogBench())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+        System.exit(new LogBench().execute(arguments));
     }
 
     @Override
-    public Integer call() throws RunnerException, IOException {
+    protected void run() throws RunnerException, IOException {
         directory.ifPresent(place -> System.setProperty(SampleBatches.DIRECTORY_PROPERTY, place.toString()));
         if (groups.contains(CaseGroup.OPENING)) {
             new OpeningRuns(rounds).run(out);
@@ -47,7 +41,6 @@ public final class LogBench implements Callable<Integer> {
         if (!groups.equals(List.of(CaseGroup.OPENING))) {
             compare();
         }
-        return 0;
     }
 
     private void compare() throws RunnerException {

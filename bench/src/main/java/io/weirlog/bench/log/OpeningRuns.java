@@ -1,5 +1,7 @@
 package io.weirlog.bench.log;
 
+import io.weirlog.bench.cluster.NodeProcess;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -34,15 +36,14 @@ final class OpeningRuns {
     }
 
     void run(PrintStream out) throws IOException {
-        var folder = SampleBatches.newDirectory();
-        try {
+        try (var folder = new TemporaryDirectory(SampleBatches.newDirectory())) {
             System.err.printf("making %d logs%n", LOGS);
-            Opening.fill(folder, LOGS);
+            Opening.fill(folder.path(), LOGS);
             int threads = Runtime.getRuntime().availableProcessors();
             var runs = new ArrayList<Figures>();
             for (int round = 1; round <= rounds; round++) {
                 System.err.printf("round %d of %d: open %d logs after a clean stop%n", round, rounds, LOGS);
-                runs.add(open(folder, threads));
+                runs.add(open(folder.path(), threads));
             }
             runs.sort(Comparator.comparingDouble(Figures::seconds));
             var median = runs.get(runs.size() / 2);
@@ -56,23 +57,12 @@ final class OpeningRuns {
                     median.heapBytesPerLog(),
                     median.openFiles(),
                     median.maps());
-        } finally {
-            SampleBatches.delete(folder);
         }
     }
 
     private static Figures open(Path folder, int threads) throws IOException {
-        var process = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xms1g",
-                        "-Xmx1g",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Opening.class.getName(),
-                        folder.toString(),
-                        Integer.toString(threads)))
+        var process = new ProcessBuilder(NodeProcess.java(
+                        List.of("-Xms1g", "-Xmx1g"), Opening.class, folder.toString(), Integer.toString(threads)))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (var output = process.inputReader()) {

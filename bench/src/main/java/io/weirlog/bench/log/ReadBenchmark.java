@@ -1,5 +1,6 @@
 package io.weirlog.bench.log;
 
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,6 +76,6 @@ public class ReadBenchmark {
     @TearDown(Level.Trial)
     public void close() throws IOException {
         Objects.requireNonNull(opened).close();
-        SampleBatches.delete(directory);
+        new TemporaryDirectory(directory).close();
     }
 }

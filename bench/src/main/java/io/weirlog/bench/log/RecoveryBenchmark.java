@@ -1,5 +1,6 @@
 package io.weirlog.bench.log;
 
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.FileStorage;
 import java.io.IOException;
@@ -70,6 +71,6 @@ public class RecoveryBenchmark {
 
     @TearDown(Level.Trial)
     public void delete() throws IOException {
-        SampleBatches.delete(directory);
+        new TemporaryDirectory(directory).close();
     }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 
@@ -43,13 +42,5 @@ final class SampleBatches {
     static Path newDirectory() throws IOException {
         var parent = System.getProperty(DIRECTORY_PROPERTY, System.getProperty("java.io.tmpdir"));
         return Files.createTempDirectory(Path.of(parent), "weirlog-bench");
-    }
-
-    static void delete(Path directory) throws IOException {
-        try (var paths = Files.walk(directory)) {
-            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

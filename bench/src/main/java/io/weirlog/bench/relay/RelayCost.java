@@ -1,8 +1,9 @@
 package io.weirlog.bench.relay;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerOptions;
@@ -11,7 +12,6 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.Routing;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,18 +19,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Reads the same records from the broker that leads them and through one that does not, by turns.
 @Command(
         name = "bench/relay",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure what it costs the nodes to read through a broker that does not lead.")
-public final class RelayCost implements Callable<Integer> {
+public final class RelayCost extends Benchmark {
     private static final int LEADER = 1;
     private static final int OTHER = 2;
     private static final String TOPIC = "read";
@@ -73,28 +69,24 @@ public final class RelayCost implements Callable<Integer> {
     private int partitions;
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new RelayCost())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+        System.exit(new RelayCost().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         var figures = new Figures(List.of(DIRECT, RELAYED), DIRECT);
-        var folder = Files.createTempDirectory("weirlog-relay");
-        try (var nodes = new WeirlogNodes(folder, Collections.nCopies(OTHER, "controller,broker"), Map.of())) {
+        try (var folder = TemporaryDirectory.create();
+                var nodes =
+                        new WeirlogNodes(folder.path(), Collections.nCopies(OTHER, "controller,broker"), Map.of())) {
             nodes.startAll();
             var records = ((long) mebibytes << 20) / recordBytes;
             var led = write(nodes, records);
             measure(nodes, led, records, figures);
-        } finally {
-            Folders.delete(folder);
         }
         System.out.printf(
                 "%d MiB of records of %d B; medians of %d rounds (lowest–highest, ×: of direct)%n%n",
                 mebibytes, recordBytes, rounds);
         figures.print(System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     /// Returns partitions of one leader, which have the records.

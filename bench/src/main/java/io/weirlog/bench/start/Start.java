@@ -1,9 +1,10 @@
 package io.weirlog.bench.start;
 
+import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.Folders;
 import io.weirlog.bench.cluster.KafkaNodes;
 import io.weirlog.bench.cluster.Nodes;
+import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import io.weirlog.client.WeirlogClient;
 import java.nio.file.Files;
@@ -14,19 +15,14 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Starts one node of Weirlog and one of Kafka by turns, as their users start them, and measures how long it takes
 /// until
 /// a client is answered, and how much memory the node holds when it has been left alone for a while.
-@Command(
-        name = "bench/start",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        description = "Measure how long a node takes to start, and what memory it holds then.")
-public final class Start implements Callable<Integer> {
+@Command(name = "bench/start", description = "Measure how long a node takes to start, and what memory it holds then.")
+public final class Start extends Benchmark {
     private static final String WEIRLOG = "weirlog";
     private static final String KAFKA = "kafka";
     private static final double MEBIBYTE = 1 << 20;
@@ -40,24 +36,20 @@ public final class Start implements Callable<Integer> {
     private final Figures figures = new Figures(List.of(WEIRLOG, KAFKA), KAFKA);
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Start()).execute(arguments));
+        System.exit(new Start().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
-        var folder = Files.createTempDirectory("weirlog-start");
-        try {
+    protected void run() throws Exception {
+        try (var folder = TemporaryDirectory.create()) {
             for (int round = 1; round <= rounds; round++) {
                 System.err.printf("round %d of %d%n", round, rounds);
-                weirlog(Files.createDirectory(folder.resolve("weirlog-" + round)));
-                kafka(Files.createDirectory(folder.resolve("kafka-" + round)));
+                weirlog(Files.createDirectory(folder.path().resolve("weirlog-" + round)));
+                kafka(Files.createDirectory(folder.path().resolve("kafka-" + round)));
             }
-        } finally {
-            Folders.delete(folder);
         }
         System.out.printf("one node; medians of %d rounds (lowest–highest, ×: of Kafka's)%n%n", rounds);
         figures.print(System.out);
-        return CommandLine.ExitCode.OK;
     }
 
     private void weirlog(Path folder) throws Exception {

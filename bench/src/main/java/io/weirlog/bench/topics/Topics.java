@@ -1,17 +1,19 @@
 package io.weirlog.bench.topics;
 
-import io.weirlog.bench.cluster.Folders;
-import io.weirlog.bench.topics.Contender.Taken;
-import java.nio.file.Files;
+import io.weirlog.bench.Benchmark;
+import io.weirlog.bench.cluster.Cluster;
+import io.weirlog.bench.cluster.KafkaCluster;
+import io.weirlog.bench.cluster.TemporaryDirectory;
+import io.weirlog.bench.cluster.WeirlogCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,11 +22,10 @@ import picocli.CommandLine.Option;
 /// Before that, a small topic is used: neither the client's first steps nor the connections are what is measured.
 @Command(
         name = "bench/topics",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Measure how long a new topic of many partitions takes until each has acknowledged a record.")
-final class Topics implements Callable<Integer> {
+final class Topics extends Benchmark {
     private static final int WARM_PARTITIONS = 20;
+    private static final long ACKNOWLEDGED_SECONDS_MAX = 120;
     private static final List<String> NAMES = List.of("weirlog fsync", "weirlog page-cache", "kafka");
 
     @Option(
@@ -43,12 +44,18 @@ final class Topics implements Callable<Integer> {
     @Option(names = "--only", split = ",", description = "Of weirlog fsync, weirlog page-cache, kafka; default all.")
     private List<String> only = NAMES;
 
+    /// The times of a topic, in milliseconds from the request on.
+    ///
+    /// @param created until the request was answered
+    /// @param served until each partition has acknowledged one record, with acks=all
+    private record Taken(double created, double served) {}
+
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Topics()).execute(arguments));
+        System.exit(new Topics().execute(arguments));
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected void run() throws Exception {
         for (int nodes : sizes) {
             var taken = new TreeMap<String, List<Taken>>();
             for (int round = 1; round <= rounds; round++) {
@@ -67,24 +74,35 @@ final class Topics implements Callable<Integer> {
             }
             report(nodes, taken);
         }
-        return CommandLine.ExitCode.OK;
     }
 
     private Taken measure(String name, int nodes) throws Exception {
-        var folder = Files.createTempDirectory("weirlog-topics");
-        try (var contender = start(name, folder, nodes)) {
-            contender.serve("warm", WARM_PARTITIONS, nodes);
-            return contender.serve("measured", partitions, nodes);
-        } finally {
-            Folders.delete(folder);
+        try (var folder = TemporaryDirectory.create();
+                var cluster = start(name, folder.path(), nodes)) {
+            serve(cluster, "warm", WARM_PARTITIONS);
+            return serve(cluster, "measured", partitions);
         }
     }
 
-    private static Contender start(String name, Path folder, int nodes) throws Exception {
+    private static Taken serve(Cluster cluster, String topic, int partitions) throws Exception {
+        long begun = System.nanoTime();
+        cluster.createTopic(topic, partitions);
+        long created = System.nanoTime();
+        var acknowledgements = new ArrayList<Future<?>>();
+        for (int partition = 0; partition < partitions; partition++) {
+            acknowledgements.add(cluster.send(topic, partition, new byte[10]));
+        }
+        for (var acknowledgement : acknowledgements) {
+            acknowledgement.get(ACKNOWLEDGED_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+        return new Taken((created - begun) / 1e6, (System.nanoTime() - begun) / 1e6);
+    }
+
+    private static Cluster start(String name, Path folder, int nodes) throws Exception {
         return switch (name) {
-            case "weirlog fsync" -> new WeirlogContender(folder, nodes, "fsync");
-            case "weirlog page-cache" -> new WeirlogContender(folder, nodes, "page-cache");
-            case "kafka" -> new KafkaContender(folder, nodes);
+            case "weirlog fsync" -> new WeirlogCluster(folder, nodes, "fsync");
+            case "weirlog page-cache" -> new WeirlogCluster(folder, nodes, "page-cache");
+            case "kafka" -> new KafkaCluster(folder, nodes, Map.of());
             default -> throw new IllegalArgumentException("--only takes some of " + NAMES);
         };
     }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 
 class LoadTest {
     @BeforeAll
@@ -20,8 +19,7 @@ class LoadTest {
     @Test
     @Tag("long")
     void aSmallRunEndsWell() {
-        var exitCode = new CommandLine(new Load())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        var exitCode = new Load()
                 .execute(
                         "--case=throughput,latency,transactions,idle",
                         "--only=weirlog fsync",
@@ -40,8 +38,7 @@ class LoadTest {
     @Test
     @Tag("long")
     void aSmallRunOfClientsEndsWell() {
-        var exitCode = new CommandLine(new Clients())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        var exitCode = new Clients()
                 .execute(
                         "--only=weirlog fsync",
                         "--rounds=1",
@@ -56,22 +53,20 @@ class LoadTest {
     @Test
     @Tag("long")
     void aSmallRunOfRightsEndsWell() {
-        var exitCode = new CommandLine(new Rights())
-                .execute("--starts=1", "--rounds=2", "--records=1000", "--single-records=100");
+        var exitCode = new Rights().execute("--starts=1", "--rounds=2", "--records=1000", "--single-records=100");
         assertEquals(0, exitCode);
     }
 
     @Test
     @Tag("long")
     void aSmallRunOfTheScrubberEndsWell() {
-        assertEquals(0, new CommandLine(new ScrubCost()).execute("--rounds=2", "--warm-up-seconds=1"));
+        assertEquals(0, new ScrubCost().execute("--rounds=2", "--warm-up-seconds=1"));
     }
 
     @Test
     @Tag("long")
     void aSmallRunOfQuotasEndsWell() {
-        var exitCode = new CommandLine(new GreedyNeighbour())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        var exitCode = new GreedyNeighbour()
                 .execute(
                         "--nodes=1",
                         "--rounds=1",
