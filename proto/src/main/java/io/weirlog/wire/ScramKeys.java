@@ -39,6 +39,10 @@ public record ScramKeys(int keyBytes) {
         return hmac(salted, "Client Key");
     }
 
+    public byte[] storedKey(byte[] salted) {
+        return hash(clientKey(salted));
+    }
+
     public byte[] serverKey(byte[] salted) {
         return hmac(salted, "Server Key");
     }

@@ -78,7 +78,7 @@ final class PasswordHashes {
                 .setMechanism(mechanism)
                 .setSalt(ByteString.copyFrom(salt))
                 .setIterations(iterations)
-                .setStoredKey(ByteString.copyFrom(keys.hash(keys.clientKey(salted))))
+                .setStoredKey(ByteString.copyFrom(keys.storedKey(salted)))
                 .setServerKey(ByteString.copyFrom(keys.serverKey(salted)))
                 .build();
     }

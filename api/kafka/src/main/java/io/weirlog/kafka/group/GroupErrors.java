@@ -1,5 +1,6 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.common.Futures;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupReply;
 import java.util.concurrent.CompletionException;
@@ -43,7 +44,7 @@ public final class GroupErrors {
 
     /// The error for one of several groups. Other exceptions are bugs: they are thrown on, and fail the whole request.
     public static ApiException of(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         if (cause instanceof ApiException expected) {
             return expected;
         }

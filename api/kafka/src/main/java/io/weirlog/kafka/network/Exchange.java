@@ -1,6 +1,7 @@
 package io.weirlog.kafka.network;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.weirlog.common.Futures;
 import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.BoundedReader;
@@ -17,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -262,7 +262,7 @@ final class Exchange {
 
     /// Returns the API's error response for the whole request.
     private Result failed(AbstractRequest request, Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         var error = clientError(cause);
         if (cause instanceof Error) {
             // Memory is short, or a file cannot be read: another answer may fail too. Clients ask again.

@@ -1,5 +1,6 @@
 package io.weirlog.kafka.transaction;
 
+import io.weirlog.common.Futures;
 import io.weirlog.coordinator.transaction.TransactionError;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
@@ -38,7 +39,7 @@ final class TransactionErrors {
 
     /// The error for one of several things. Other exceptions are bugs: they are thrown on, and fail the whole request.
     static Errors of(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         if (cause instanceof ApiException expected) {
             return Errors.forException(expected);
         }

@@ -3,6 +3,7 @@ package io.weirlog.server.controller;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.weirlog.common.Backoff;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
@@ -48,8 +49,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private static final int INTERVAL_MILLIS_MAX = 600;
     /// A broker that stops does not wait for controllers that are not there.
     private static final long GIVE_UP_MILLIS = 1_000;
-    private static final long BACKOFF_MILLIS_MIN = 20;
-    private static final long BACKOFF_MILLIS_MAX = 250;
+    private static final Backoff BACKOFF = new Backoff(20, 250);
 
     private final NodeIdentity identity;
     private final Controllers controllers;
@@ -65,7 +65,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private @Nullable HeartbeatStream current;
     private Optional<BrokerId> hint = Optional.empty();
     private long nextConnectMillis = nowMillis();
-    private long backoffMillis = BACKOFF_MILLIS_MIN;
+    private int retries;
     private long answeredMillis = nowMillis();
     /// Whether it was said that no controller answers.
     private boolean outageTold;
@@ -232,14 +232,14 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         if (current == life) {
             current = null;
             controllers.failed(life.node);
-            connectIn(ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis + 1));
+            connectIn(BACKOFF.jitteredMillis(retries, ThreadLocalRandom.current()));
             LOG.debug("the heartbeats to node {} ended: {}", life.node, reason);
         }
     }
 
     private void connectIn(long millis) {
         nextConnectMillis = nowMillis() + millis;
-        backoffMillis = Math.min(BACKOFF_MILLIS_MAX, backoffMillis * 2);
+        retries++;
         checkIn(millis);
     }
 
@@ -339,7 +339,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             checkIn(interval);
             // Two and a half heartbeats: before a controller that takes over at once has lost its patience.
             silenceMillisMax = Math.clamp(interval * 5L / 2, SILENCE_MILLIS_MIN, SILENCE_MILLIS_MAX);
-            backoffMillis = BACKOFF_MILLIS_MIN;
+            retries = 0;
             if (standing.isPresent() && standing.get().getFenced() != now.getFenced()) {
                 LOG.info("this broker is {}", now.getFenced() ? "out of service" : "in service");
             }
@@ -355,7 +355,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                 controllers.tell(Optional.of(active));
                 hint = controllers.known(active);
             }
-            connectIn(hint.isPresent() ? 0 : backoffMillis);
+            connectIn(hint.isPresent() ? 0 : BACKOFF.millis(retries));
             cancel("another controller is active");
         }
 

@@ -2,6 +2,7 @@ package io.weirlog.server.controller;
 
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.weirlog.common.Backoff;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
@@ -39,7 +40,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteFeed.class);
     private static final Duration SILENCE_MAX = FeedServer.HEARTBEAT_INTERVAL.multipliedBy(5);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
+    private static final Backoff BACKOFF = new Backoff(50, 2_000);
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
     private static final long SNAPSHOT_BYTES_MAX = 1L << 30;
 
@@ -120,9 +121,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         if (current == following && !closed) {
             current = null;
             failures++;
-            long backoffMillis = Math.min(BACKOFF_MAX.toMillis(), 50L << Math.min(failures, 8));
-            // So that followers do not all come back at the same time.
-            backoffMillis = ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis + 1);
+            long backoffMillis = BACKOFF.jitteredMillis(failures, ThreadLocalRandom.current());
             notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
             tellEnd(following.node, reason);
         }

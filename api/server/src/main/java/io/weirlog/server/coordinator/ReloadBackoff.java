@@ -1,5 +1,6 @@
 package io.weirlog.server.coordinator;
 
+import io.weirlog.common.Backoff;
 import java.util.random.RandomGenerator;
 
 /// How long a coordinator that ended by itself waits for its successor: twice as long each time, since whatever refuses
@@ -8,14 +9,13 @@ import java.util.random.RandomGenerator;
 ///
 /// Not safe for use by several threads.
 final class ReloadBackoff {
-    static final long WAIT_MILLIS_MIN = 100;
-    /// Short, since nobody can use what it coordinates meanwhile.
-    static final long WAIT_MILLIS_MAX = 3_000;
+    /// The bound is short, because clients cannot use the coordinator meanwhile.
+    static final Backoff WAIT = new Backoff(100, 3_000);
     /// Who lasted this long begins at the shortest wait again.
     static final long QUIET_MILLIS = 10_000;
 
     private final RandomGenerator random;
-    private long ceilingMillis = WAIT_MILLIS_MIN;
+    private int retries;
     private long againAtMillis;
 
     ReloadBackoff(RandomGenerator random, long nowMillis) {
@@ -28,10 +28,9 @@ final class ReloadBackoff {
     /// @param nowMillis by a clock that never steps
     long nextMillis(long nowMillis) {
         if (nowMillis - againAtMillis >= QUIET_MILLIS) {
-            ceilingMillis = WAIT_MILLIS_MIN;
+            retries = 0;
         }
-        var wait = ceilingMillis / 2 + random.nextLong(ceilingMillis / 2 + 1);
-        ceilingMillis = Math.min(WAIT_MILLIS_MAX, 2 * ceilingMillis);
+        var wait = WAIT.jitteredMillis(retries++, random);
         againAtMillis = nowMillis + wait;
         return wait;
     }

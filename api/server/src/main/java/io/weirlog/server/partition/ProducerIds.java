@@ -2,6 +2,7 @@ package io.weirlog.server.partition;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,7 +162,7 @@ public final class ProducerIds {
         if (reply instanceof MetadataReply.Rejected(var _, var message)) {
             return message;
         }
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         return cause instanceof MetadataUnavailableException unavailable
                 ? String.valueOf(unavailable.getMessage())
                 : "an unexpected answer: " + (cause == null ? reply : cause);

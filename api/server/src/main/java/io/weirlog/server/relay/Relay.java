@@ -9,6 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
@@ -22,7 +23,6 @@ import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -134,7 +134,7 @@ public final class Relay implements AutoCloseable {
 
     /// What to tell a client about a call to `broker` that failed: what that said, or that it was silent.
     public static Problem problem(BrokerId broker, Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         if (cause instanceof ProblemException relayed) {
             return relayed.problem();
         }

@@ -2,6 +2,7 @@ package io.weirlog.server.replication;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.IsrChange;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
     }
 
     private static boolean isCertainlyNotApplied(Throwable failure) {
-        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         return cause instanceof MetadataUnavailableException unavailable && unavailable.outcomeKnownNotApplied();
     }
 

@@ -11,6 +11,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.weirlog.common.Futures;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -85,7 +85,7 @@ public final class ServiceBuilder {
     }
 
     private static Throwable status(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         if (cause instanceof ProblemException refused) {
             return Problems.toStatus(refused.problem());
         }

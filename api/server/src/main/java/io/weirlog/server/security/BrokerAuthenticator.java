@@ -7,6 +7,7 @@ import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.wire.ScramKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.HexFormat;
@@ -18,7 +19,7 @@ public final class BrokerAuthenticator implements Authenticator {
     /// Who shows the token of `auth.admin.token.file`.
     public static final String ADMIN = "admin";
 
-    private static final ScramKeys HASH = new ScramKeys(ScramMechanism.SCRAM_SHA_256);
+    private static final ScramKeys HASH = new ScramKeys(ScramMechanism.SCRAM_SHA_256.keyBytes());
     /// As much as the headers of a call may have.
     private static final int TOKEN_CHARS_MAX = 16 * 1024;
 

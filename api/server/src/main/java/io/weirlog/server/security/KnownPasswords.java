@@ -5,6 +5,7 @@ import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
+import io.weirlog.wire.ScramKeys;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -81,7 +82,7 @@ final class KnownPasswords {
     /// what is kept secret of a real user.
     private ScramCredential invented(AccessImage image, String user, ScramMechanism mechanism) {
         var example = Optional.ofNullable(examples(image).byMechanism().get(mechanism));
-        var keys = new ScramKeys(mechanism);
+        var keys = new ScramKeys(mechanism.keyBytes());
         var secret = example.map(found -> found.serverKey().toByteArray()).orElse(ownSecret);
         var random = keys.hmac(secret, "salt of " + user);
         int saltBytes = example.map(found -> found.salt().length()).orElse(SALT_BYTES_USUAL);

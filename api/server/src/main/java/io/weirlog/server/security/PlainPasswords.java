@@ -4,6 +4,7 @@ import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.security.Authenticator.Login;
+import io.weirlog.wire.ScramKeys;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -29,8 +30,9 @@ final class PlainPasswords {
 
     /// Without the work, if it was done before; empty if not.
     Optional<Login> remembered(String user, char[] password) {
-        var keys = new ScramKeys(passwords.mechanism(user));
-        var known = passwords.find(user, keys.mechanism());
+        var mechanism = passwords.mechanism(user);
+var keys = new ScramKeys(mechanism.keyBytes());
+        var known = passwords.find(user, mechanism);
         return proofs.get(user)
                 .filter(proof -> known.real() && proof.credential().equals(known.credential()))
                 .filter(proof -> proof.hash().isEqualTo(quickHash(keys, password)))
@@ -42,11 +44,12 @@ final class PlainPasswords {
         if (remembered.isPresent()) {
             return remembered.get();
         }
-        var keys = new ScramKeys(passwords.mechanism(user));
-        var known = passwords.find(user, keys.mechanism());
+        var mechanism = passwords.mechanism(user);
+var keys = new ScramKeys(mechanism.keyBytes());
+        var known = passwords.find(user, mechanism);
         var salt = known.credential().salt().toByteArray();
-        var stored =
-                work.run(() -> keys.storedKey(password, salt, known.credential().iterations()));
+        var stored = work.run(() ->
+                keys.storedKey(keys.salted(password, salt, known.credential().iterations())));
         if (!known.credential().storedKey().isEqualTo(stored) || !known.real()) {
             throw BrokerAuthenticator.wrongPassword();
         }

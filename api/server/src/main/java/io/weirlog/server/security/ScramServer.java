@@ -4,6 +4,7 @@ import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.KnownPasswords.Known;
+import io.weirlog.wire.ScramKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ final class ScramServer implements Authenticator.ScramExchange {
     private static final Pattern FINAL = Pattern.compile("(c=([^,]+),r=([!-+\\--~]+)(?:,.*)?),p=([^,]+)");
     private static final Pattern ESCAPED = Pattern.compile("=(?!2C|3D)");
 
+    private final ScramMechanism mechanism;
     private final ScramKeys keys;
     private final KnownPasswords passwords;
     private @Nullable Begun begun;
@@ -45,7 +47,8 @@ final class ScramServer implements Authenticator.ScramExchange {
     }
 
     ScramServer(ScramMechanism mechanism, KnownPasswords passwords) {
-        this.keys = new ScramKeys(mechanism);
+        this.mechanism = mechanism;
+        this.keys = new ScramKeys(mechanism.keyBytes());
         this.passwords = passwords;
     }
 
@@ -76,7 +79,7 @@ final class ScramServer implements Authenticator.ScramExchange {
         var random = new byte[NONCE_BYTES];
         RANDOM.nextBytes(random);
         var nonce = parts.group(5) + Base64.getEncoder().encodeToString(random);
-        var known = passwords.find(user, keys.mechanism());
+        var known = passwords.find(user, mechanism);
         var salt = Base64.getEncoder().encodeToString(known.credential().salt().toByteArray());
         var answer = "r=" + nonce + ",s=" + salt + ",i=" + known.credential().iterations();
         begun = new Begun(user, known, parts.group(1), parts.group(5), nonce, parts.group(3) + "," + answer);

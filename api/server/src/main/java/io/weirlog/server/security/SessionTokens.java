@@ -5,6 +5,7 @@ import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.security.Authenticator.Login;
+import io.weirlog.wire.ScramKeys;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ public final class SessionTokens {
     static final String PREFIX = "wls_";
     static final Duration LIFETIME = Duration.ofHours(12);
 
-    private static final ScramKeys KEYS = new ScramKeys(ScramMechanism.SCRAM_SHA_256);
+    private static final ScramKeys KEYS = new ScramKeys(ScramMechanism.SCRAM_SHA_256.keyBytes());
     private static final int HEADER_BYTES = Long.BYTES + ScramMechanism.SCRAM_SHA_256.keyBytes();
 
     private final Supplier<AccessImage> access;

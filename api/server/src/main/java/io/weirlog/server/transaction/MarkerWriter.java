@@ -1,5 +1,6 @@
 package io.weirlog.server.transaction;
 
+import io.weirlog.common.Backoff;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
@@ -34,8 +35,7 @@ public final class MarkerWriter {
 
     /// In one message.
     static final int MARKERS_MAX = 1_000;
-    private static final long RETRY_MILLIS_MIN = 20;
-    private static final long RETRY_MILLIS_MAX = 1_000;
+    private static final Backoff BACKOFF = new Backoff(20, 1_000);
     /// After so many attempts the coordinator learns which partitions lack the marker.
     private static final int ATTEMPTS_OVERDUE = 3;
     /// After so many attempts somebody should hear of it.
@@ -123,7 +123,7 @@ public final class MarkerWriter {
                     endings.forEach(ending -> all.addAll(pending(ending)));
                     send(all, 1);
                 }
-                case Answer.Given<TransactionReply> _ -> after(RETRY_MILLIS_MAX, this::take); // It is busy.
+                case Answer.Given<TransactionReply> _ -> after(BACKOFF.millisMax(), this::take); // It is busy.
             }
         }
 
@@ -204,8 +204,7 @@ public final class MarkerWriter {
                         leaders.name(left.getFirst().marker().partition()),
                         why);
             }
-            var doublings = Math.min(attempt - 1, 10);
-            after(Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS_MIN << doublings), () -> send(left, attempt + 1));
+            after(BACKOFF.millis(attempt - 1), () -> send(left, attempt + 1));
         }
 
         private void report(Ending ending) {
@@ -229,7 +228,7 @@ public final class MarkerWriter {
                     .apply(new TransactionRequest.MarkersWritten(ending.id(), ending.end()))
                     .thenAccept(answer -> {
                         if (answer instanceof Answer.Given<TransactionReply>(TransactionReply.Refused _)) {
-                            after(RETRY_MILLIS_MAX, () -> finish(ending));
+                            after(BACKOFF.millisMax(), () -> finish(ending));
                         }
                     });
         }

@@ -20,11 +20,11 @@ class ReloadBackoffTest {
     @Test
     void eachWaitMayBeTwiceAsLongUpToTheLongest() {
         for (int seed = 0; seed < 100; seed++) {
-            var ceiling = ReloadBackoff.WAIT_MILLIS_MIN;
+            var ceiling = ReloadBackoff.WAIT.firstMillis();
             for (int ends = 1; ends <= 8; ends++) {
                 var wait = after(new ReloadBackoff(new Random(seed), 0), ends);
                 assertTrue(wait >= ceiling / 2 && wait <= ceiling, wait + " ms after " + ends + " ends, seed " + seed);
-                ceiling = Math.min(ReloadBackoff.WAIT_MILLIS_MAX, 2 * ceiling);
+                ceiling = Math.min(ReloadBackoff.WAIT.millisMax(), 2 * ceiling);
             }
         }
     }
@@ -43,7 +43,7 @@ class ReloadBackoffTest {
     void whoLastedBeginsAnew() {
         var backoff = new ReloadBackoff(new Random(1), 0);
         after(backoff, 8);
-        var later = 8 * ReloadBackoff.WAIT_MILLIS_MAX + ReloadBackoff.QUIET_MILLIS;
-        assertTrue(backoff.nextMillis(later) <= ReloadBackoff.WAIT_MILLIS_MIN);
+        var later = 8 * ReloadBackoff.WAIT.millisMax() + ReloadBackoff.QUIET_MILLIS;
+        assertTrue(backoff.nextMillis(later) <= ReloadBackoff.WAIT.firstMillis());
     }
 }

@@ -3,6 +3,7 @@ package io.weirlog.server.security;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.wire.ScramKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -25,7 +26,7 @@ public record ScramClient(ScramMechanism mechanism, String user, String password
     public byte[] last(byte[] serverFirst) throws GeneralSecurityException {
         var server = new String(serverFirst, StandardCharsets.UTF_8);
         var withoutProof = "c=biws,r=" + attributes(serverFirst).get("r");
-        var keys = new ScramKeys(mechanism);
+        var keys = new ScramKeys(mechanism.keyBytes());
         var clientKey = keys.hmac(salted(serverFirst), "Client Key");
         var signature = keys.hmac(keys.hash(clientKey), bare() + "," + server + "," + withoutProof);
         for (int i = 0; i < clientKey.length; i++) {
@@ -36,7 +37,7 @@ public record ScramClient(ScramMechanism mechanism, String user, String password
 
     /// What the server has to answer in the end.
     byte[] expected(byte[] serverFirst) throws GeneralSecurityException {
-        var keys = new ScramKeys(mechanism);
+        var keys = new ScramKeys(mechanism.keyBytes());
         var server = new String(serverFirst, StandardCharsets.UTF_8);
         var exchange =
                 bare() + "," + server + ",c=biws,r=" + attributes(serverFirst).get("r");
@@ -70,7 +71,7 @@ public record ScramClient(ScramMechanism mechanism, String user, String password
     /// What a broker keeps of that password.
     public static ScramCredential credential(ScramMechanism mechanism, String password)
             throws GeneralSecurityException {
-        var keys = new ScramKeys(mechanism);
+        var keys = new ScramKeys(mechanism.keyBytes());
         var salt = bytes("0123456789abcdef");
         var salted = salted(mechanism, password, salt, 4_096);
         return new ScramCredential(

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.admin;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.weirlog.common.Futures;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.explain.Snapshot;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -101,7 +101,7 @@ final class CoordinatorAnswers {
     }
 
     static Problem problem(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         if (cause instanceof ProblemException refused) {
             return refused.problem();
         }

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import io.grpc.Status;
+import io.weirlog.common.Futures;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.server.ServerProblems;
@@ -8,7 +9,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +82,7 @@ final class Rejections {
 
     /// What a proposal that failed is told as.
     static Problem failed(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         if (cause instanceof MetadataUnavailableException unavailable) {
             return unavailable(unavailable);
         }

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.consume;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.weirlog.common.Futures;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -124,11 +124,7 @@ final class CommitLane {
         }
         var _ = asked.thenAccept(response -> answer(together, response)).whenComplete((_, failure) -> {
             if (failure != null) {
-                fail(
-                        together,
-                        failure instanceof CompletionException && failure.getCause() != null
-                                ? failure.getCause()
-                                : failure);
+                fail(together, Futures.cause(failure));
             }
             goOn();
         });

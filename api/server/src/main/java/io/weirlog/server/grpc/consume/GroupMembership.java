@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.consume;
 
 import com.google.protobuf.Duration;
 import io.grpc.Status;
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ProtoTimes;
@@ -32,7 +33,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /// A Consume stream's part in its group: joins for it, heartbeats for it, and turns what the coordinator says into
@@ -220,7 +220,7 @@ final class GroupMembership {
     }
 
     static Problem problem(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.cause(failure);
         return cause instanceof ProblemException told
                 ? told.problem()
                 : ServerProblems.internal("the group's coordinator could not be asked: see the broker's log");

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.coordinator;
 
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.coordinator.Answer;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -240,9 +240,7 @@ public final class CoordinatorCalls<Q, R> {
                     .whenCompleteAsync(
                             (obstacle, failure) -> {
                                 if (failure != null) {
-                                    var cause = failure instanceof CompletionException && failure.getCause() != null
-                                            ? failure.getCause()
-                                            : failure;
+                                    var cause = Futures.cause(failure);
                                     answer.completeExceptionally(
                                             new ProblemException(unmade(String.valueOf(cause.getMessage()))));
                                 } else if (obstacle.isPresent()) {

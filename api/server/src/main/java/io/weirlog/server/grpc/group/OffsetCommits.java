@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.group;
 
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.metadata.MetadataImage;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -117,10 +117,7 @@ final class OffsetCommits {
                     if (failure == null) {
                         answer.complete(response);
                     } else {
-                        answer.completeExceptionally(
-                                failure instanceof CompletionException && failure.getCause() != null
-                                        ? failure.getCause()
-                                        : failure);
+                        answer.completeExceptionally(Futures.cause(failure));
                     }
                 });
         return answer;

@@ -1,15 +1,12 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.common.DirectoryLock;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +25,9 @@ public final class BrokerDirectory implements AutoCloseable {
 
     private final Path root;
     private final UUID id;
-    private final FileChannel lock;
+    private final DirectoryLock lock;
 
-    private BrokerDirectory(Path root, UUID id, FileChannel lock) {
+    private BrokerDirectory(Path root, UUID id, DirectoryLock lock) {
         this.root = root;
         this.id = id;
         this.lock = lock;
@@ -42,9 +39,12 @@ public final class BrokerDirectory implements AutoCloseable {
     /// @throws IOException if it cannot be used at all: the disk may have failed
     static BrokerDirectory open(Path root, NodeIdentity owner) throws IOException, NodeStartException {
         PrivateDirectory.create(root);
-        var lock = FileChannel.open(root.resolve("data.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        var lock = new DirectoryLock(root.resolve("data.lock"));
         try {
-            lock(root, lock);
+            if (!lock.tryAcquire()) {
+                throw new NodeStartException("data directory " + root
+                        + " is in use by another Weirlog process: stop it, or give another in data.dirs");
+            }
             var id = identify(root, owner);
             Files.createDirectories(partitionsIn(root));
             AtomicFile.syncDirectory(root);
@@ -63,18 +63,6 @@ public final class BrokerDirectory implements AutoCloseable {
     /// Whether the folder has been some node's.
     static boolean isIdentified(Path root) {
         return Files.exists(root.resolve(PROPERTIES));
-    }
-
-    private static void lock(Path root, FileChannel channel) throws IOException, NodeStartException {
-        try {
-            if (channel.tryLock() != null) {
-                return;
-            }
-        } catch (OverlappingFileLockException e) {
-            // Held by this very process; the same answer as for another one.
-        }
-        throw new NodeStartException("data directory " + root
-                + " is in use by another Weirlog process: stop it, or give another in data.dirs");
     }
 
     private static UUID identify(Path root, NodeIdentity owner) throws IOException, NodeStartException {
@@ -123,10 +111,6 @@ public final class BrokerDirectory implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            lock.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        lock.close();
     }
 }

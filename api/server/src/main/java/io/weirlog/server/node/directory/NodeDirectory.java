@@ -1,16 +1,12 @@
 package io.weirlog.server.node.directory;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.DirectoryLock;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.server.NodeStartException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -29,13 +25,11 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String PROPERTIES = "node.properties";
 
     private final Path root;
-    private final FileChannel lockChannel;
-    private final FileLock lock;
+    private final DirectoryLock lock;
     private final String clusterId;
 
-    private NodeDirectory(Path root, FileChannel lockChannel, FileLock lock, String clusterId) {
+    private NodeDirectory(Path root, DirectoryLock lock, String clusterId) {
         this.root = root;
-        this.lockChannel = lockChannel;
         this.lock = lock;
         this.clusterId = clusterId;
     }
@@ -46,51 +40,40 @@ public final class NodeDirectory implements AutoCloseable {
     /// @param makesCluster whether a new folder may become that of a new cluster
     public static NodeDirectory open(Path root, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
             throws NodeStartException {
-        var channel = lockChannel(root);
+        var lock = openLock(root);
         try {
-            var lock = lock(root, channel);
+            if (!lock.tryAcquire()) {
+                throw new NodeStartException("data folder " + root
+                        + " is in use by another Weirlog process: stop it, or give another folder with --data-dir");
+            }
             var clusterId = identify(root, nodeId, wantedClusterId, makesCluster);
             Files.createDirectories(root.resolve("metadata"));
             // What is stored below would be lost with the names that lead to it.
             AtomicFile.syncDirectory(root);
-            return new NodeDirectory(root, channel, lock, clusterId);
+            return new NodeDirectory(root, lock, clusterId);
         } catch (IOException e) {
-            closeQuietly(channel);
+            lock.close();
             throw new NodeStartException("cannot use data folder " + root + ": " + e, e);
         } catch (NodeStartException e) {
-            closeQuietly(channel);
+            lock.close();
             throw e;
         }
     }
 
-    private static FileChannel lockChannel(Path root) throws NodeStartException {
+    private static DirectoryLock openLock(Path root) throws NodeStartException {
         try {
             PrivateDirectory.create(root);
             var parent = root.toAbsolutePath().getParent();
             if (parent != null) {
                 AtomicFile.syncDirectory(parent);
             }
-            return FileChannel.open(root.resolve("node.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            return new DirectoryLock(root.resolve("node.lock"));
         } catch (IOException e) {
             throw new NodeStartException(
                     "data folder " + root + " is not writable (" + e + "): give another with --data-dir, or mend its"
                             + " permissions",
                     e);
         }
-    }
-
-    private static FileLock lock(Path root, FileChannel channel) throws IOException, NodeStartException {
-        FileLock lock = null;
-        try {
-            lock = channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            // Held by this very process; the same answer as for another one.
-        }
-        if (lock == null) {
-            throw new NodeStartException("data folder " + root
-                    + " is in use by another Weirlog process: stop it, or give another folder with --data-dir");
-        }
-        return lock;
     }
 
     private static String identify(Path root, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
@@ -145,19 +128,6 @@ public final class NodeDirectory implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            lock.release();
-            lockChannel.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void closeQuietly(FileChannel channel) {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        lock.close();
     }
 }
