@@ -52,11 +52,7 @@ public record QuorumConfig(
         public static final Tuning DEFAULT = new Tuning(50_000, 8 << 20, Duration.ofSeconds(10));
 
         public Tuning(long snapshotEntries, int logSegmentBytesMax, Duration proposalTimeout) {
-            this(snapshotEntries, logSegmentBytesMax, proposalTimeout, 10_000);
-        }
-
-        public Tuning(long snapshotEntries, int logSegmentBytesMax, Duration proposalTimeout, long stateCheckEntries) {
-            this(snapshotEntries, logSegmentBytesMax, proposalTimeout, stateCheckEntries, Timeouts.DEFAULT);
+            this(snapshotEntries, logSegmentBytesMax, proposalTimeout, 10_000, Timeouts.DEFAULT);
         }
 
         public Tuning with(Timeouts changed) {

@@ -10,6 +10,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -37,7 +38,10 @@ public final class Commands {
                 fenced,
                 Optional.empty(),
                 List.of(),
-                FeatureRange.SUPPORTED);
+                FeatureRange.SUPPORTED,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty());
     }
 
     public static MetadataCommand.FenceBroker fence(int broker, BrokerEpoch epoch) {

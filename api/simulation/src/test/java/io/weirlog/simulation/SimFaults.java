@@ -247,7 +247,8 @@ final class SimFaults {
     private void move(TopicPartition partition, Optional<List<BrokerId>> target) {
         var move = new ReplicaMove(partition, target);
         cluster.metadata.propose(
-                new MetadataCommand.AlterReassignments(cluster.metadata.newRequest(), List.of(move)), answer -> {});
+                new MetadataCommand.AlterReassignments(cluster.metadata.newRequest(), List.of(move), false),
+                answer -> {});
     }
 
     private void changeMinimum() {

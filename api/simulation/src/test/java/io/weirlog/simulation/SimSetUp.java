@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /// Writes the metadata that a run begins with: brokers, the feature level and topics.
@@ -37,7 +38,9 @@ final class SimSetUp {
                     Optional.empty(),
                     node.directories(),
                     FeatureRange.SUPPORTED,
-                    Optional.of(node.bootId()));
+                    Optional.of(node.bootId()),
+                    Map.of(),
+                    OptionalLong.empty());
             if (metadata.setUp(register) instanceof MetadataReply.BrokerRegistered(BrokerEpoch epoch, var index)) {
                 node.knownAs(epoch);
             }

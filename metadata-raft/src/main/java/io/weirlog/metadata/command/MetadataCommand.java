@@ -55,79 +55,7 @@ public sealed interface MetadataCommand {
             generations = Collections.unmodifiableMap(new TreeMap<>(generations));
         }
 
-        /// A broker that reports neither generations nor its metadata index.
-        public RegisterBroker(
-                RequestId requestId,
-                BrokerId brokerId,
-                UUID incarnation,
-                Optional<String> rack,
-                Map<String, Endpoint> endpoints,
-                boolean fenced,
-                Optional<BrokerEpoch> cleanlyStopped,
-                List<UUID> directories,
-                FeatureRange features,
-                Optional<UUID> bootId) {
-            this(
-                    requestId,
-                    brokerId,
-                    incarnation,
-                    rack,
-                    endpoints,
-                    fenced,
-                    cleanlyStopped,
-                    directories,
-                    features,
-                    bootId,
-                    Map.of(),
-                    OptionalLong.empty());
-        }
-
-        /// A broker on a machine that does not tell when it was started.
-        public RegisterBroker(
-                RequestId requestId,
-                BrokerId brokerId,
-                UUID incarnation,
-                Optional<String> rack,
-                Map<String, Endpoint> endpoints,
-                boolean fenced,
-                Optional<BrokerEpoch> cleanlyStopped,
-                List<UUID> directories,
-                FeatureRange features) {
-            this(
-                    requestId,
-                    brokerId,
-                    incarnation,
-                    rack,
-                    endpoints,
-                    fenced,
-                    cleanlyStopped,
-                    directories,
-                    features,
-                    Optional.empty());
-        }
-
-        /// A broker of the first feature level that does not tell its folders apart.
-        public RegisterBroker(
-                RequestId requestId,
-                BrokerId brokerId,
-                UUID incarnation,
-                Optional<String> rack,
-                Map<String, Endpoint> endpoints,
-                boolean fenced,
-                Optional<BrokerEpoch> cleanlyStopped) {
-            this(
-                    requestId,
-                    brokerId,
-                    incarnation,
-                    rack,
-                    endpoints,
-                    fenced,
-                    cleanlyStopped,
-                    List.of(),
-                    FeatureRange.FIRST);
-        }
-
-        /// A broker that cannot vouch for how its former life ended.
+        /// A broker of the first feature level that reports nothing of its previous run or its directories.
         public RegisterBroker(
                 RequestId requestId,
                 BrokerId brokerId,
@@ -135,7 +63,19 @@ public sealed interface MetadataCommand {
                 Optional<String> rack,
                 Map<String, Endpoint> endpoints,
                 boolean fenced) {
-            this(requestId, brokerId, incarnation, rack, endpoints, fenced, Optional.empty());
+            this(
+                    requestId,
+                    brokerId,
+                    incarnation,
+                    rack,
+                    endpoints,
+                    fenced,
+                    Optional.empty(),
+                    List.of(),
+                    FeatureRange.FIRST,
+                    Optional.empty(),
+                    Map.of(),
+                    OptionalLong.empty());
         }
     }
 
@@ -215,10 +155,6 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {
         public AlterReassignments {
             moves = List.copyOf(moves);
-        }
-
-        public AlterReassignments(RequestId requestId, List<ReplicaMove> moves) {
-            this(requestId, moves, false);
         }
     }
 

@@ -64,27 +64,6 @@ public record PartitionImage(
                 reassignment);
     }
 
-    /// A partition that stays where it is.
-    public PartitionImage(
-            int partition,
-            List<BrokerId> replicas,
-            List<BrokerId> inSyncReplicas,
-            Optional<BrokerId> leader,
-            LeaderEpoch leaderEpoch,
-            long partitionEpoch,
-            List<BrokerId> eligibleLeaderReplicas) {
-        this(
-                partition,
-                replicas,
-                inSyncReplicas,
-                leader,
-                leaderEpoch,
-                partitionEpoch,
-                eligibleLeaderReplicas,
-                Optional.empty(),
-                Optional.empty());
-    }
-
     /// A partition without eligible leader replicas outside the in-sync set.
     public PartitionImage(
             int partition,
@@ -93,7 +72,16 @@ public record PartitionImage(
             Optional<BrokerId> leader,
             LeaderEpoch leaderEpoch,
             long partitionEpoch) {
-        this(partition, replicas, inSyncReplicas, leader, leaderEpoch, partitionEpoch, List.of());
+        this(
+                partition,
+                replicas,
+                inSyncReplicas,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /// The replicas that a reassignment is about to add.

@@ -82,7 +82,12 @@ class CodecTest {
                         Optional.empty(),
                         Map.of("a", new Endpoint("g", 1)),
                         false,
-                        Optional.of(new BrokerEpoch(9))),
+                        Optional.of(new BrokerEpoch(9)),
+                        List.of(),
+                        FeatureRange.FIRST,
+                        Optional.empty(),
+                        Map.of(),
+                        OptionalLong.empty()),
                 "0a1000000000000000010000000000000002"
                         + "122108ac0212100000000000000005000000000000000622080a016112016718013009");
         golden.put(
@@ -165,7 +170,8 @@ class CodecTest {
                         REQUEST,
                         List.of(
                                 new ReplicaMove(partition, Optional.of(pair)),
-                                new ReplicaMove(partition, Optional.empty()))),
+                                new ReplicaMove(partition, Optional.empty())),
+                        false),
                 REQUEST_HEX + "62320a1a0a10000000000000000300000000000000041002" + "1a040a020102"
                         + "0a140a10000000000000000300000000000000041002");
     }
@@ -182,7 +188,10 @@ class CodecTest {
                         false,
                         Optional.of(new BrokerEpoch(9)),
                         List.of(TOPIC.value()),
-                        new FeatureRange(1, 2)),
+                        new FeatureRange(1, 2),
+                        Optional.empty(),
+                        Map.of(),
+                        OptionalLong.empty()),
                 REQUEST_HEX + "123908ac02121000000000000000050000000000000006" + "22080a016112016718013009"
                         + "3a1000000000000000030000000000000004" + "420408011002");
         golden.put(
@@ -286,7 +295,10 @@ class CodecTest {
                         false,
                         Optional.empty(),
                         List.of(INCARNATION, TOPIC.value()),
-                        new FeatureRange(1, 2)),
+                        new FeatureRange(1, 2),
+                        Optional.empty(),
+                        Map.of(),
+                        OptionalLong.empty()),
                 new MetadataCommand.RegisterBroker(
                         request(2),
                         new BrokerId(2),
@@ -296,12 +308,16 @@ class CodecTest {
                         false,
                         Optional.empty(),
                         List.of(),
-                        new FeatureRange(1, 2)),
+                        new FeatureRange(1, 2),
+                        Optional.empty(),
+                        Map.of(),
+                        OptionalLong.empty()),
                 new MetadataCommand.CreateTopic(
                         request(3), new NewTopic("t", TOPIC, 1, 1, List.of(List.of(new BrokerId(1))), Map.of())),
                 new MetadataCommand.AlterReassignments(
                         request(4),
-                        List.of(new ReplicaMove(new TopicPartition(TOPIC, 0), Optional.of(List.of(new BrokerId(2)))))),
+                        List.of(new ReplicaMove(new TopicPartition(TOPIC, 0), Optional.of(List.of(new BrokerId(2))))),
+                        false),
                 new MetadataCommand.RegisterController(
                         request(5),
                         new BrokerId(3),

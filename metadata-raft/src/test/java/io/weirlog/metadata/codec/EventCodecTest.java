@@ -50,7 +50,9 @@ class EventCodecTest {
             Optional.of(new BrokerId(4)),
             new LeaderEpoch(8),
             9,
-            List.of(new BrokerId(3)));
+            List.of(new BrokerId(3)),
+            Optional.empty(),
+            Optional.empty());
 
     private static List<MetadataEvent> examples() {
         var examples = new ArrayList<MetadataEvent>(List.of(

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,10 @@ class BrokerLivenessTest {
                 true,
                 Optional.empty(),
                 List.of(),
-                FeatureRange.SUPPORTED));
+                FeatureRange.SUPPORTED,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty()));
     }
 
     private RequestId request() {

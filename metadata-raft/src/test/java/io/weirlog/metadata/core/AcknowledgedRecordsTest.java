@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -238,7 +239,9 @@ class AcknowledgedRecordsTest {
                     replica.cleanlyStopped,
                     List.of(new UUID(replica.id, replica.disks), new UUID(replica.id, replica.disks + 1)),
                     FeatureRange.SUPPORTED,
-                    Optional.of(new UUID(9, replica.boots))));
+                    Optional.of(new UUID(9, replica.boots)),
+                    Map.of(),
+                    OptionalLong.empty()));
             replica.cleanlyStopped = Optional.empty();
         }
 

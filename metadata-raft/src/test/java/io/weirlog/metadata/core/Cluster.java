@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /// A machine at work, and the short words of a test for what is done to it.
@@ -99,7 +100,10 @@ final class Cluster {
                 false,
                 Optional.of(stopped),
                 directories,
-                FeatureRange.FIRST));
+                FeatureRange.FIRST,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty()));
     }
 
     /// `leader` asks for this in-sync set of the first partition.

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -186,7 +187,9 @@ class CrashChoicesTest {
                     Optional.<BrokerEpoch>empty(),
                     directories,
                     FeatureRange.SUPPORTED,
-                    Optional.of(new UUID(9, fate == Fate.POWERLESS ? 2 : 1))));
+                    Optional.of(new UUID(9, fate == Fate.POWERLESS ? 2 : 1)),
+                    Map.of(),
+                    OptionalLong.empty()));
         }
 
         Optional<Integer> leader() {

@@ -13,6 +13,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -112,7 +113,10 @@ class NodeRulesTest {
                 false,
                 Optional.empty(),
                 List.of(LIFE, LIFE),
-                FeatureRange.FIRST);
+                FeatureRange.FIRST,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty());
         assertEquals(
                 "broker 1: at most 64 log directories, each with an id of its own, are allowed",
                 cluster.rejection(twice).message());
@@ -142,6 +146,9 @@ class NodeRulesTest {
                 false,
                 Optional.empty(),
                 List.of(new UUID(9, id)),
-                features);
+                features,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty());
     }
 }

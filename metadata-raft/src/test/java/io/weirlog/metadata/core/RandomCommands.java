@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -190,7 +191,9 @@ public final class RandomCommands {
                 random.nextBoolean() ? epoch(broker, view) : Optional.empty(),
                 directories(broker),
                 nodes.features(),
-                random.nextInt(8) == 0 ? Optional.empty() : Optional.of(new UUID(9, random.nextInt(2))));
+                random.nextInt(8) == 0 ? Optional.empty() : Optional.of(new UUID(9, random.nextInt(2))),
+                Map.of(),
+                OptionalLong.empty());
     }
 
     /// Mostly both; now and then one is missing, or all are new.
@@ -271,7 +274,7 @@ public final class RandomCommands {
                 }
             }
         }
-        return new MetadataCommand.AlterReassignments(requestId(), moves);
+        return new MetadataCommand.AlterReassignments(requestId(), moves, false);
     }
 
     private TopicRef topic(MetadataState view) {

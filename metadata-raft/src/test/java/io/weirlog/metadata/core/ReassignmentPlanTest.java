@@ -81,7 +81,7 @@ class ReassignmentPlanTest {
         create("t", List.of(List.of(2, 3), List.of(1, 3)));
         assertEquals("s-0: [1, 2] -> [3, 2], t-1: [1, 3] -> [2, 3]", evacuation(1));
         cluster.accepted(new MetadataCommand.AlterReassignments(
-                Commands.request(), List.of(new ReplicaMove(id("t", 1), Optional.of(brokers(2, 3))))));
+                Commands.request(), List.of(new ReplicaMove(id("t", 1), Optional.of(brokers(2, 3)))), false));
         assertEquals("s-0: [1, 2] -> [3, 2]", evacuation(1), "the rest is on its way");
     }
 
@@ -119,7 +119,7 @@ class ReassignmentPlanTest {
         cluster.fence(5);
         refused(RejectReason.INVALID_REPLICAS, "broker 5 is out of service or about to stop", spread(1, 2, 5));
         cluster.accepted(new MetadataCommand.AlterReassignments(
-                Commands.request(), List.of(new ReplicaMove(id("t", 0), Optional.of(brokers(1, 2, 4))))));
+                Commands.request(), List.of(new ReplicaMove(id("t", 0), Optional.of(brokers(1, 2, 4)))), false));
         refused(
                 RejectReason.REASSIGNMENT_IN_PROGRESS,
                 "t-0 is on its way to [1, 2, 4] already: wait for that, or call it off",

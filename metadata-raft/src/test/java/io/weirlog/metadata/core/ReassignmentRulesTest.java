@@ -184,7 +184,7 @@ class ReassignmentRulesTest {
         var tooMany = Collections.nCopies(MetadataLimits.MOVES_PER_COMMAND_MAX + 1, move(1));
         assertEquals(
                 RejectReason.LIMIT_EXCEEDED,
-                cluster.rejection(new MetadataCommand.AlterReassignments(Commands.request(), tooMany))
+                cluster.rejection(new MetadataCommand.AlterReassignments(Commands.request(), tooMany, false))
                         .reason());
     }
 
@@ -211,7 +211,7 @@ class ReassignmentRulesTest {
     }
 
     private static MetadataCommand command(ReplicaMove... moves) {
-        return new MetadataCommand.AlterReassignments(Commands.request(), List.of(moves));
+        return new MetadataCommand.AlterReassignments(Commands.request(), List.of(moves), false);
     }
 
     private ItemResult result(ReplicaMove move) {

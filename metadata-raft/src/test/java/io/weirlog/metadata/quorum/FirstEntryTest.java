@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class FirstEntryTest {
     private static final QuorumConfig.Tuning TUNING =
-            new QuorumConfig.Tuning(50_000, 1 << 20, Duration.ofSeconds(5), 10_000);
+            new QuorumConfig.Tuning(50_000, 1 << 20, Duration.ofSeconds(5), 10_000, QuorumConfig.Timeouts.DEFAULT);
 
     @TempDir
     Path directory;

@@ -17,6 +17,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.IsrProposal;
@@ -33,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -307,7 +309,12 @@ final class ScenarioCluster {
                 Optional.empty(),
                 Map.of("client", new Endpoint("n" + number, 7171)),
                 requests > setting.brokers(),
-                stoppedCleanly));
+                stoppedCleanly,
+                List.of(),
+                FeatureRange.FIRST,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty()));
     }
 
     private RequestId request() {

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,7 +50,10 @@ class ControllerTest {
                 fenced,
                 Optional.empty(),
                 List.of(),
-                FeatureRange.SUPPORTED);
+                FeatureRange.SUPPORTED,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty());
     }
 
     @Test
