@@ -467,7 +467,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 identity,
                 assignment.logConfig(),
                 (task, delayMillis) -> deleteLater(directory, task, delayMillis),
-                shortfalls.hints(directory, assignment, firstEpoch));
+                shortLogs.hints(directory, assignment, firstEpoch));
         var found = log.recovery();
         if (!found.foreignFiles().isEmpty()) {
             LOG.warn("{}: files that are not of its log are left alone: {}", directory, found.foreignFiles());

@@ -162,7 +162,7 @@ public final class ProducerIds {
         if (reply instanceof MetadataReply.Rejected(var _, var message)) {
             return message;
         }
-        var cause = Futures.cause(failure);
+        var cause = failure == null ? null : Futures.cause(failure);
         return cause instanceof MetadataUnavailableException unavailable
                 ? String.valueOf(unavailable.getMessage())
                 : "an unexpected answer: " + (cause == null ? reply : cause);

@@ -31,7 +31,7 @@ final class PlainPasswords {
     /// Without the work, if it was done before; empty if not.
     Optional<Login> remembered(String user, char[] password) {
         var mechanism = passwords.mechanism(user);
-var keys = new ScramKeys(mechanism.keyBytes());
+        var keys = new ScramKeys(mechanism.keyBytes());
         var known = passwords.find(user, mechanism);
         return proofs.get(user)
                 .filter(proof -> known.real() && proof.credential().equals(known.credential()))
@@ -45,7 +45,7 @@ var keys = new ScramKeys(mechanism.keyBytes());
             return remembered.get();
         }
         var mechanism = passwords.mechanism(user);
-var keys = new ScramKeys(mechanism.keyBytes());
+        var keys = new ScramKeys(mechanism.keyBytes());
         var known = passwords.find(user, mechanism);
         var salt = known.credential().salt().toByteArray();
         var stored = work.run(() ->
