@@ -52,6 +52,11 @@ final class OffsetIndex {
         return (entries + 1L) * ENTRY_BYTES > memory.bytesMax();
     }
 
+    /// Whether all entries are of batches that end before this offset.
+    boolean endsBefore(long offset) {
+        return lastRelativeOffset < offset - baseOffset;
+    }
+
     /// @param lastOffset of the batch at `position`
     void append(long lastOffset, int position) throws IOException {
         var count = entries;

@@ -195,7 +195,8 @@ final class SegmentIndexes implements AutoCloseable {
             maxTimestampOffset = batch.lastOffset();
         }
         if (bytesSinceEntry > context.config().indexIntervalBytes() && !areFull()) {
-            if (haveMemory()) {
+            // An index that was rebuilt from a damaged last batch may end too late, until the segment is repaired.
+            if (offsets.endsBefore(batch.lastOffset()) && haveMemory()) {
                 offsets.append(batch.lastOffset(), position);
                 times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
             }

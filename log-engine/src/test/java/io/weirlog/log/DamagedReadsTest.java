@@ -261,6 +261,19 @@ class DamagedReadsTest {
         }
     }
 
+    /// The bytes are in the last batch's base offset and its last offset delta.
+    @ParameterizedTest
+    @ValueSource(ints = {BatchFormat.LENGTH_AT - 1, BatchFormat.BASE_TIMESTAMP_AT - 1})
+    void appendsContinueAnIndexThatWasRebuiltFromADamagedBatch(int damagedByte) throws IOException {
+        var config = LogConfig.builder().indexIntervalBytes(100).build();
+        write(config, false).close();
+        disk.flipBit(SEGMENT, 8L * ((BATCHES - 1) * BATCH_BYTES + damagedByte) + 6);
+        try (var log = CrashRun.open(disk, config)) {
+            log.append(List.of(TestLogs.batch(RECORDS, 0)), TestLogs.EPOCH, 0);
+            assertEquals((BATCHES + 1) * RECORDS, log.logEndOffset().value());
+        }
+    }
+
     /// Another replica may be damaged exactly between the two.
     @ParameterizedTest
     @CsvSource({"1, 14, 3, 2", "1, 9, 2, 2", "1, 9, 2, 16", "1, 70, 2, 9"})
