@@ -16,7 +16,7 @@ public final class OldLogBehaviour {
 
     /// L3: damage is reported as any other failure of the disk.
     public static void failAsWrite(Object reports, DamagedLogException damage) throws IOException {
-        throw new IOException(damage.getMessage());
+        throw new LogPoisonedException("retention has failed", new IOException(damage.getMessage()));
     }
 
     /// P5: a marker ends whatever its producer has open in the marker's epoch.
