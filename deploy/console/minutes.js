@@ -19,7 +19,7 @@ await browse(address, async (page, complaints) => {
   // topic create orders -p 3
   await open('Topics');
   await press('Create a topic');
-  await act({Name: 'orders', Partitions: '3'}, /is created with 3 partitions/, 'Create it', /orders is there/, 'minutes-create');
+  await act({Name: 'orders', Partitions: '3'}, /is created with 3 partitions/, 'Create it', /orders was created/, 'minutes-create');
   await open('orders');
 
   // produce orders --key-separator :
@@ -42,7 +42,7 @@ await browse(address, async (page, complaints) => {
   // The group shipping begins at the first record, and remembers how far it has read.
   await open('Groups');
   await press('Create a group');
-  await act({Name: 'shipping', Topic: 'orders'}, '3 partitions', 'Create it', /shipping is there/, 'minutes-group');
+  await act({Name: 'shipping', Topic: 'orders'}, '3 partitions', 'Create it', /shipping was created/, 'minutes-group');
   await open('shipping');
   await page.getByText('3 records behind').waitFor();
   await press('Seek');

@@ -59,7 +59,7 @@ await browse(address, async (page, complaints) => {
   await dialog.getByLabel('Configs').fill('retention.mz=1');
   await press('Show the plan', dialog);
   await dialog.getByText('did you mean retention.ms?').waitFor();
-  await act({Partitions: '3', Configs: 'retention.ms=86400000'}, /is created with 3 partitions/, 'Create it', /orders is there/,
+  await act({Partitions: '3', Configs: 'retention.ms=86400000'}, /is created with 3 partitions/, 'Create it', /orders was created/,
     'create-a-topic');
   await page.getByRole('link', {name: 'orders'}).waitFor();
 
@@ -111,7 +111,7 @@ await browse(address, async (page, complaints) => {
   await page.getByText('after the flood').waitFor();
   assert.ok(searches < 20, `${searches} searches`);
   await press('Stop following');
-  await page.getByText('looked at.').waitFor();
+  await page.getByText('scanned.').waitFor();
 
   // A record in the middle of many is found, wherever it is.
   await page.getByLabel('Show from').selectOption('earliest');
@@ -144,23 +144,23 @@ await browse(address, async (page, complaints) => {
   // The second half of a double click does not do what nobody has read yet.
   await press('Add partitions');
   await dialog.getByRole('button', {name: 'Show the plan'}).dblclick();
-  await dialog.getByText(/has 4 partitions then/).waitFor();
+  await dialog.getByText(/will have 4 partitions/).waitFor();
   await press('Back', dialog);
-  await act({Partitions: '4'}, /has 4 partitions then/, 'Add them', /has 4 partitions/, 'add-partitions');
+  await act({Partitions: '4'}, /will have 4 partitions/, 'Add them', /has 4 partitions/, 'add-partitions');
   await press('Spread replicas');
-  await dialog.getByText('nothing is to be moved').waitFor();
+  await dialog.getByText('there is nothing to move').waitFor();
   await press('Close', dialog);
 
   // Leaders go away from a broker, and come back.
   await go('cluster', 'Cluster');
   await press('Move leaders away from broker 2');
   await act({}, 'Partitions that get another leader', 'Move them', /are moving away/, 'drain-a-broker');
-  await page.getByText('draining').waitFor();
-  await press('Take back broker 2');
-  await act({}, /may lead partitions again/, 'Take back', /is back/, 'take-back-a-broker');
+  await page.getByText('draining', {exact: true}).waitFor();
+  await press('Stop draining broker 2');
+  await act({}, /may lead partitions again/, 'Stop draining', /can lead partitions again/, 'take-back-a-broker');
   await go('topics/orders/partitions', 'orders');
   await press('Move leaders back');
-  await act({}, /get back their preferred leader/, 'Move them', /got the preferred leader/, 'move-leaders');
+  await act({}, /return to their preferred leader/, 'Move them', /got the preferred leader/, 'move-leaders');
 
   // All replicas of a topic are on one broker, and are spread over the three.
   await call('AdminService/CreateTopic', {name: 'returns', replicas: [1, 1, 1].map(id => ({broker_ids: [id]}))});
@@ -206,10 +206,10 @@ await browse(address, async (page, complaints) => {
   await photo('group');
   await go('groups', 'Groups');
   await press('Create a group');
-  await act({Name: 'audit', Topic: 'orders'}, '4 partitions', 'Create it', /audit is there/, 'create-a-group');
+  await act({Name: 'audit', Topic: 'orders'}, '4 partitions', 'Create it', /audit was created/, 'create-a-group');
 
   await go('transactions', 'Transactions');
-  await page.getByText('Nobody has used transactions yet.').waitFor();
+  await page.getByText('There are no transactions yet.').waitFor();
   const {producer_id, producer_epoch} = await call('TransactionService/InitTransactions', {transactional_id: 'payments'});
   await call('GroupsService/CommitOffsets', {group_id: 'paying', offsets: [{topic: 'orders', next_offset: '0'}],
     transaction: {transactional_id: 'payments', producer_id, producer_epoch}});
@@ -226,7 +226,7 @@ await browse(address, async (page, complaints) => {
   await go('access', 'Users and rights');
   await page.getByLabel('User', {exact: true}).fill('ann');
   await page.getByLabel('Name', {exact: true}).fill('orders');
-  await press('Ask');
+  await press('Check');
   await page.getByText('No rule allows it.').waitFor();
   await photo('access');
 
@@ -257,7 +257,7 @@ await browse(address, async (page, complaints) => {
   await act({}, /all its offsets are deleted/, 'Delete it', /is deleted/, 'delete-a-group');
   await go('topics/orders', 'orders');
   await press('Delete');
-  await act({'Name of the topic': 'orders'}, /Nobody can bring them back/, 'Delete it', /is deleted/, 'delete-a-topic');
+  await act({'Name of the topic': 'orders'}, /cannot be undone/, 'Delete it', /is deleted/, 'delete-a-topic');
 
   // A cluster of 100 brokers, made of copies of the first one. The last can be reached, on a phone too.
   for (const [name, list] of [['DescribeCluster', 'brokers'], ['ListDirectories', 'directories']]) {
@@ -267,7 +267,7 @@ await browse(address, async (page, complaints) => {
   }
   await go('cluster', 'Cluster');
   await page.getByRole('table', {name: 'Disks'}).locator('tbody tr').nth(99).waitFor();
-  await page.getByRole('table', {name: 'Brokers'}).locator('tbody tr').nth(99).getByText('out of service').waitFor();
+  await page.getByRole('table', {name: 'Brokers'}).locator('tbody tr').nth(99).getByText('fenced').waitFor();
   await page.setViewportSize(PHONE);
   await page.getByRole('button', {name: 'Move leaders away from broker 100'}).click({trial: true});
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), '100 brokers are too wide');
@@ -306,7 +306,7 @@ await browse(address, async (page, complaints) => {
   await page.getByLabel('Or a token').fill('wlt_secret');
   await press('Log in');
   await dialog.getByRole('button', {name: 'Show the plan'}).waitFor();
-  await act({}, /is created with/, 'Create it', /late is there/, 'create-after-a-login');
+  await act({}, /is created with/, 'Create it', /late was created/, 'create-after-a-login');
 
   // The login expires while an error is shown. The error stays: it may say that the action was carried out.
   await press('Create a topic');

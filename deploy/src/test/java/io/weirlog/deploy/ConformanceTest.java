@@ -90,7 +90,7 @@ class ConformanceTest {
             var played = outcomes.getAsJsonObject(broken);
             assertEquals(played.keySet(), with(outcomes, broken, "FAILED"), broken);
             var why = played.getAsJsonObject("round-trip").get("detail").getAsString();
-            assertTrue(why.contains(broken.equals("hangs") ? "hangs" : "talks rubbish"), why);
+            assertTrue(why.contains(broken.equals("hangs") ? "hangs" : "sent an invalid answer"), why);
         }
     }
 

@@ -39,8 +39,8 @@ public final class Main {
         }
         streams.out().flush();
         var unwritten = streams.out().failure();
-        unwritten.ifPresent(why ->
-                streams.err().println("weirlog: the output could not be written whole: " + ErrorLines.describe(why)));
+        unwritten.ifPresent(
+                why -> streams.err().println("weirlog: the output is incomplete: " + ErrorLines.describe(why)));
         return unwritten.isPresent() && code == CommandLine.ExitCode.OK ? CommandLine.ExitCode.SOFTWARE : code;
     }
 

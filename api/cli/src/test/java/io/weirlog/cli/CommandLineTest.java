@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.server.config.Units;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -131,7 +132,7 @@ class CommandLineTest {
     void textOfStrangersStaysOnItsLine() {
         assertEquals("a b ?[31mc?31m", ErrorLines.oneLine("a\r\n  b \u001b[31mc\u009b31m\n"));
         assertEquals(
-                "unexpected IllegalStateException: x (run it with --verbose to see where)",
+                "unexpected IllegalStateException: x (use --verbose for the stack trace)",
                 ErrorLines.describe(new IllegalStateException("x")));
     }
 
@@ -142,7 +143,7 @@ class CommandLineTest {
                 "1,000,000 records, 512 B in 0.5 s (2,000,000 records/s)",
                 Quantities.work(1_000_000, 512, Duration.ofMillis(500)));
         assertEquals("0 records, 0 B in 0.0 s", Quantities.work(0, 0, Duration.ZERO));
-        assertEquals("16.0 TiB", Quantities.bytes(1L << 44));
+        assertEquals("16.0 TiB", Units.showSize(1L << 44));
     }
 
     private static void assertLine(Console result, String... words) {

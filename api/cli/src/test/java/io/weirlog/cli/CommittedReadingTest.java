@@ -177,7 +177,7 @@ class CommittedReadingTest {
         assertEquals(0, done.getLagRecords());
         assertTrue(done.hasLagAge() && done.getLagAge().getSerializedSize() == 0, done::toString);
         var explained = run("explain group at-ended").toString();
-        assertTrue(explained.contains("has 0 records to read"), explained);
+        assertTrue(explained.contains("Its lag is 0 records"), explained);
         assertEquals(2, at("open", 1).getLagRecords(), "undecided records may still have to be read");
     }
 

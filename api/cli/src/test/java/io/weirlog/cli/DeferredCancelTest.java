@@ -39,7 +39,8 @@ class DeferredCancelTest {
                 .start();
         try {
             var said = Console.run("broker", "drain", "2", "--cancel", "-b", "127.0.0.1:" + server.getPort());
-            assertEquals(List.of("broker 2 stays drained until the controller hears from it"), said.lines());
+            assertEquals(
+                    List.of("broker 2 stays drained until its next heartbeat reaches the controller"), said.lines());
         } finally {
             server.shutdownNow();
         }

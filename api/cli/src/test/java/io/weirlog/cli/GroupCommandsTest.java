@@ -113,7 +113,7 @@ class GroupCommandsTest {
         done("group seek asked --topic orders --to earliest -y");
         var no = withInput("n\n", "group seek asked --topic orders --to latest");
         assertEquals(1, no.code());
-        assertTrue(no.err().endsWith("weirlog: nothing was set: say yes, or give --yes\n"), no.err());
+        assertTrue(no.err().endsWith("weirlog: nothing was set: answer yes, or use --yes\n"), no.err());
         assertTrue(no.out().lines().anyMatch(line -> line.matches("orders-0 +0 +50")), no.out());
         assertEquals(List.of(50L, 50L), lags("asked"));
         assertEquals(1, withInput("n\n", "group delete asked").code());
@@ -144,7 +144,7 @@ class GroupCommandsTest {
         assertTrue(asked.out().lines().anyMatch(line -> line.matches("uneven-0 +2 +1")), asked.out());
         var none = withInput("y\n", "group seek partly --topic uneven --to 7");
         assertEquals(1, none.code());
-        assertTrue(none.err().endsWith("weirlog: nothing was set: no partition can be\n"), none.err());
+        assertTrue(none.err().endsWith("weirlog: nothing was set: no partition's offset can be changed\n"), none.err());
         var json = withInput("y\n", "group seek partly --topic uneven --partition 0 --to latest -o json");
         assertEquals(0, json.code(), json.err());
         assertEquals(1, JsonParser.parseString(json.out()).getAsJsonArray().size(), "nothing but JSON is printed");

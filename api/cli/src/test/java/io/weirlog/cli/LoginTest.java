@@ -126,7 +126,7 @@ class LoginTest {
         done("topic list", "--login", "eve", "--login-password-file", marked);
         var empty = Files.writeString(folder.resolve("empty"), "\n").toString();
         fails(empty + " is empty", "topic list", "--login", "eve", "--login-password-file", empty);
-        fails("there is no terminal to ask for the password at", "topic list", "--login", "eve");
+        fails("there is no terminal for the password prompt", "topic list", "--login", "eve");
     }
 
     @Test
@@ -135,7 +135,7 @@ class LoginTest {
         done("user add op --password-file " + file, "--token-file", adminToken.toString());
         done("acl add op --operation alter:cluster", "--token-file", adminToken.toString());
         assertEquals(
-                List.of("deleted user op; access rules that stay for that name: 1"),
+                List.of("deleted user op; access rules that remain for that name: 1"),
                 done("user delete op", "--login", "op", "--login-password-file", file));
     }
 
@@ -149,12 +149,12 @@ class LoginTest {
     @Test
     void aChangeThatLocksItsAuthorOutNeedsAYes() {
         var login = operator("olga");
-        var question = "Afterwards you cannot change access rules any more. Go on? [y/N] ";
+        var question = "You will lose the right to change access rules. Continue? [y/N] ";
         var remove = "acl remove olga --operation alter:cluster";
         for (var line : List.of(remove, "acl add olga --deny --operation all:cluster")) {
             for (var answer : List.of("", "\n", "no\n")) {
                 assertEquals(
-                        new Console(1, "", question + "weirlog: nothing was changed: say yes, or give --yes\n"),
+                        new Console(1, "", question + "weirlog: nothing was changed: answer yes, or use --yes\n"),
                         answering(answer, line, login));
             }
         }
@@ -180,7 +180,7 @@ class LoginTest {
         var hidden = run("acl add tom --read orders", login);
         var missing = run("acl add tom --read absent", login);
         assertEquals(0, hidden.code(), hidden.err());
-        assertTrue(hidden.err().contains("'orders' matches no topic that you may see"), hidden.err());
+        assertTrue(hidden.err().contains("'orders' matches no topic that is visible to you"), hidden.err());
         assertEquals(hidden.err().replace("orders", "absent"), missing.err());
         assertEquals("", run("acl add oscar --read orders", login).err());
     }
@@ -192,7 +192,7 @@ class LoginTest {
                 List.of("allowed: admin is a super user (auth.super.users)"),
                 done("acl explain admin --write orders", login));
         assertEquals(
-                List.of("it is allowed: admin may do everything (auth.super.users)", "no problems found"),
+                List.of("Allowed: admin is a super user (auth.super.users).", "no problems found"),
                 done("explain user admin --write orders", login));
         done("acl add admin --operation alter:cluster", login);
         // They can change rules afterwards, so nobody asks whether they mean it.

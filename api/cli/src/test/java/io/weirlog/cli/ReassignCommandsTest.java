@@ -91,7 +91,7 @@ class ReassignCommandsTest {
         int to = at % 4 + 1;
         var no = withInput("n\n", "topic reassign asked --brokers " + to);
         assertEquals(1, no.code());
-        assertTrue(no.err().endsWith("weirlog: nothing was moved: say yes, or give --yes\n"), no.err());
+        assertTrue(no.err().endsWith("weirlog: nothing was moved: answer yes, or use --yes\n"), no.err());
         assertEquals(List.of(List.of(at)), replicas("asked"));
         assertEquals(0, withInput("y\n", "topic reassign asked --brokers " + to).code());
         assertEquals(List.of(List.of(to)), replicas("asked"));
@@ -117,7 +117,7 @@ class ReassignCommandsTest {
             assertTrue(done("broker list").contains(fifth.clientAddress()));
             assertEquals(Console.failure(1, "broker 5 is in service: stop it first"), run("broker unregister 5"));
         }
-        assertEquals("broker 5 is forgotten", done("broker unregister 5"));
+        assertEquals("broker 5 is unregistered", done("broker unregister 5"));
         assertEquals(1, run("broker describe 5").code());
         assertTrue(run("broker unregister 5").err().contains("there is no broker 5"));
     }
@@ -129,8 +129,8 @@ class ReassignCommandsTest {
             assertEquals("broker 6 is in service", done("broker drain 6 --cancel"));
             done("broker drain 6");
         }
-        assertEquals("broker 6 is out of service until it runs and has caught up", done("broker drain 6 --cancel"));
-        assertEquals("broker 6 is forgotten", done("broker unregister 6"));
+        assertEquals("broker 6 stays fenced until it is running and has caught up", done("broker drain 6 --cancel"));
+        assertEquals("broker 6 is unregistered", done("broker unregister 6"));
     }
 
     @Test
@@ -142,8 +142,8 @@ class ReassignCommandsTest {
                 List.of("topic reassign stays --brokers 1,2", "stays-0 has 3 replicas, which need as many brokers"),
                 List.of("topic reassign stays --target 0=1:9 -y", "there is no broker 9"),
                 List.of("topic reassign stays --target 0=1:1 -y", "names a broker twice"),
-                List.of("topic reassign stays --target 0=1:x -y", "\"x\" is no broker"),
-                List.of("topic reassign stays --target 5=1 -y", "5 is none of them"),
+                List.of("topic reassign stays --target 0=1:x -y", "\"x\" is not a broker id"),
+                List.of("topic reassign stays --target 5=1 -y", "there is no partition 5"),
                 List.of("broker evacuate 9 -y", "there is no broker 9"))) {
             var failed = run(wrong.get(0));
             assertEquals(1, failed.code(), failed.out());

@@ -75,7 +75,7 @@ class RepairCommandsTest {
             damage(2, "pay 100");
             await(() -> fetch(relay).getProblem().getReason() == ErrorReason.ERROR_REASON_LOG_CORRUPT);
             await(() -> values(relay).isEmpty()
-                    && run(relay, "cluster health").out().contains("a good copy of the offsets 0 to 0"));
+                    && run(relay, "cluster health").out().contains("a good copy of offsets 0 to 0"));
             var command = "topic skip-lost pay --partition 0 --first 0 --last 0";
             for (var subject : List.of("cluster", "topic pay", "broker 1")) {
                 var explained = run(relay, "explain " + subject).out();

@@ -335,7 +335,7 @@ class TlsMatrixTest {
         assertTrue(bare.err().contains("it speaks TLS only, and this client does not"), bare.err());
         var half = run(secured.subList(0, 6), "topic", "list");
         assertEquals(2, half.code());
-        assertTrue(half.err().contains("--tls-certificate and --tls-key go together"), half.err());
+        assertTrue(half.err().contains("--tls-certificate and --tls-key must be used together"), half.err());
     }
 
     private static List<String> topics(Console listed) {
@@ -389,7 +389,7 @@ class TlsMatrixTest {
         assertEquals(0, first.code(), first.err());
         assertTrue(first.out().contains("tls.certificate: " + made.resolve("node-1.crt")), first.out());
         assertEquals(
-                Console.failure(1, made.resolve("node-1.crt") + " is there already: give --renew to replace it"),
+                Console.failure(1, made.resolve("node-1.crt") + " already exists: use --renew to replace it"),
                 Console.run("tls", "init", made.toString(), "--node", "node-1", "--client", "bob"));
         var second = Console.run("tls", "init", made.toString(), "--node", "node-2", "--client", "bob");
         assertEquals(0, second.code(), second.err());

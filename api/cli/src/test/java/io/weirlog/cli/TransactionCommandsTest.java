@@ -109,7 +109,7 @@ class TransactionCommandsTest {
 
         var no = withInput("n\n", "transaction abort forgotten");
         assertEquals(1, no.code());
-        assertTrue(no.err().endsWith("weirlog: nothing was aborted: say yes, or give --yes\n"), no.err());
+        assertTrue(no.err().endsWith("weirlog: nothing was aborted: answer yes, or use --yes\n"), no.err());
         assertEquals("aborted the transaction of forgotten", done("transaction abort forgotten --yes"));
         var described = JsonParser.parseString(done("transaction describe forgotten -o json"))
                 .getAsJsonObject();

@@ -123,7 +123,7 @@ class ExplainClusterTest {
     void aPartitionHasNoLeaderSinceItsBrokerIsGone() {
         var finding =
                 first(ExplainRequest.newBuilder().setPartition(partition("lone")), FindingKind.FINDING_KIND_NO_LEADER);
-        assertTrue(finding.getCause().startsWith("only broker 4 has all its records"), finding::toString);
+        assertTrue(finding.getCause().startsWith("Only broker 4 has all records"), finding::toString);
         assertTrue(finding.hasSince() && !finding.getSinceEarlier(), finding::toString);
     }
 
@@ -131,7 +131,7 @@ class ExplainClusterTest {
     void appendsAreRefusedSinceAReplicaIsGone() {
         var finding = first(
                 ExplainRequest.newBuilder().setAppend(partition("pair")), FindingKind.FINDING_KIND_TOO_FEW_IN_SYNC);
-        assertEquals("1 replica in sync, min.insync.replicas is 2", finding.getCause());
+        assertEquals("It has 1 replica in sync, but min.insync.replicas is 2.", finding.getCause());
         assertTrue(finding.hasSince(), finding::toString);
     }
 
@@ -151,7 +151,7 @@ class ExplainClusterTest {
                         ExplainRequest.newBuilder().setPartition(partition("copied")),
                         FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC)
                 .getRemedy()
-                .startsWith("Make room on the disk."));
+                .startsWith("Free disk space."));
     }
 
     @Test
@@ -173,7 +173,7 @@ class ExplainClusterTest {
                 .filter(finding -> finding.getKind() == FindingKind.FINDING_KIND_BROKER_NEEDED)
                 .findFirst();
         assertTrue(
-                needed.filter(finding -> finding.getCause().equals("nobody else could lead full-0"))
+                needed.filter(finding -> finding.getCause().equals("These partitions would go offline: full-0."))
                         .isPresent(),
                 explained::toString);
     }

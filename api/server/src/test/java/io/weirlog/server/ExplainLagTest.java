@@ -62,8 +62,8 @@ class ExplainLagTest {
                     List.of(FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC),
                     found.stream().map(Finding::getKind).toList());
             var finding = found.getFirst();
-            assertEquals("the replica of orders-0 on broker 1 is not in sync", finding.getWhat());
-            assertTrue(finding.getCause().startsWith("it lacks 3 records, and has not been"), finding::toString);
+            assertEquals("The replica of orders-0 on broker 1 is out of sync.", finding.getWhat());
+            assertTrue(finding.getCause().startsWith("It is 3 records behind, and has not been"), finding::toString);
             assertTrue(finding.hasSince(), finding::toString);
 
             proxy.cut();

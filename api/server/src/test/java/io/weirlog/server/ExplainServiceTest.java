@@ -133,7 +133,7 @@ class ExplainServiceTest {
                 explain(ExplainRequest.newBuilder().setGroupId("workers")),
                 FindingKind.FINDING_KIND_REVOCATION_PENDING);
         assertEquals(slow.get().getMemberId(), finding.getAboutOrThrow("member_id"));
-        assertTrue(finding.getWhat().contains(waiting.getMemberId() + " wait"), finding::toString);
+        assertTrue(finding.getWhat().contains(waiting.getMemberId() + " is waiting"), finding::toString);
         assertTrue(finding.hasSince(), finding::toString);
     }
 
@@ -149,7 +149,7 @@ class ExplainServiceTest {
         var finding = first(
                 explain(ExplainRequest.newBuilder().setGroupId("postmen")),
                 FindingKind.FINDING_KIND_GROUP_WITHOUT_MEMBERS);
-        assertTrue(finding.getWhat().contains("2 records to read"), finding::toString);
+        assertTrue(finding.getWhat().contains("a lag of 2 records"), finding::toString);
     }
 
     @Test
@@ -195,7 +195,7 @@ class ExplainServiceTest {
                 .describeCluster(DescribeClusterRequest.getDefaultInstance())
                 .getNodeId();
         var explained = explain(ExplainRequest.newBuilder().setBrokerId(broker));
-        assertTrue(explained.getSummary().startsWith("broker " + broker + " is in service"), explained::toString);
+        assertTrue(explained.getSummary().startsWith("Broker " + broker + " is online"), explained::toString);
         var cluster = explain(ExplainRequest.newBuilder().setCluster(ClusterSubject.getDefaultInstance()));
         // The machine that runs the test may be short of something.
         var ofTheMachine = EnumSet.of(

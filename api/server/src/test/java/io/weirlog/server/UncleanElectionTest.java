@@ -56,8 +56,8 @@ class UncleanElectionTest {
             assertEquals(
                     List.of(
                             "1 partition has no leader: t-0",
-                            "t-0: only broker 2 has all its records, and is out of service",
-                            "broker 4 ends at offset 3; an unclean election would take it",
+                            "t-0: Only broker 2 has all records, and it is down.",
+                            "broker 4 ends at offset 3; an unclean election would choose it",
                             "broker 3 ends at offset 1, without 2 records that broker 4 has"),
                     lines.subList(0, 4),
                     told);

@@ -48,7 +48,7 @@ class RestartChoicesTest {
     /// Longer than a session: who is away has been noticed, and whoever can be elected has been.
     private static final Duration UNDECIDED_MIN = Duration.ofSeconds(5);
 
-    private static final String ELECTED = "; an unclean election would take it";
+    private static final String ELECTED = "; an unclean election would choose it";
 
     @TempDir
     private Path folder;
@@ -206,8 +206,8 @@ class RestartChoicesTest {
                 .map(HealthProblem::message)
                 .collect(Collectors.joining("\n"));
         var reason = isLost
-                ? "no replica is certain to have all its records: .*"
-                : "only brokers? .* all its records, and (is|are) out of service";
+                ? "No replica is certain to have all records: .*"
+                : "Only brokers? .* all records, and (it is|they are) down\\.";
         var choices = running.stream().map(id -> choice(id, behind)).collect(Collectors.toSet());
         for (var topic : topics()) {
             var heading = "  " + topic.name() + "-0: ";

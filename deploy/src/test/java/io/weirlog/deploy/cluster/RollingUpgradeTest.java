@@ -173,7 +173,7 @@ class RollingUpgradeTest {
             upgrade.success();
             assertTrue(upgrade.output().contains("Feature level " + LEVEL + " changes:\n- "), upgrade::output);
             for (int id = 2; id <= NODES; id++) {
-                assertTrue(upgrade.output().contains("Node " + id + " holds it up"), upgrade::output);
+                assertTrue(upgrade.output().contains("Node " + id + " blocks the upgrade"), upgrade::output);
             }
         }
     }

@@ -8,7 +8,7 @@ public final class AccessCommands {
 
     @Command(
             name = "user",
-            description = "Add, list and delete users who log in with a password.",
+            description = "Add, list and delete password users.",
             synopsisSubcommandLabel = "COMMAND",
             subcommands = {
                 UserAddCommand.class,
@@ -20,7 +20,7 @@ public final class AccessCommands {
 
     @Command(
             name = "token",
-            description = "Create, list and revoke tokens by which programs log in.",
+            description = "Create, list and revoke login tokens for programs.",
             synopsisSubcommandLabel = "COMMAND",
             subcommands = {TokenCreateCommand.class, TokenListCommand.class, TokenRevokeCommand.class})
     public static final class TokenCommand {}
@@ -34,7 +34,7 @@ public final class AccessCommands {
 
     @Command(
             name = "quota",
-            description = "Set, list and delete limits of users and clients.",
+            description = "Set, list and delete the quotas of users and clients.",
             synopsisSubcommandLabel = "COMMAND",
             subcommands = {QuotaSetCommand.class, QuotaListCommand.class, QuotaDeleteCommand.class})
     public static final class QuotaCommand {}

@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "add",
         description = {
-            "Allow a user something, or deny it.",
-            "What no rule allows is denied, and a rule that denies wins over all that allow."
+            "Add rules that allow or deny operations for a user.",
+            "Access is denied by default. A deny rule overrides all allow rules."
         })
 final class AclAddCommand extends ClientCommand {
     @Mixin
@@ -28,7 +28,7 @@ final class AclAddCommand extends ClientCommand {
     @Mixin
     private final AclChange change = new AclChange();
 
-    @Option(names = "--deny", description = "Deny it instead.")
+    @Option(names = "--deny", description = "Add deny rules instead of allow rules.")
     private boolean deny;
 
     @Override
@@ -62,7 +62,7 @@ final class AclAddCommand extends ClientCommand {
                     .map(AccessRule::pattern)
                     .distinct()
                     .forEach(pattern -> notice("'" + pattern
-                            + "' matches no topic that you may see now; the rule also applies to future topics"));
+                            + "' matches no topic that is visible to you; the rule also applies to future topics"));
         } catch (WeirlogException e) {
             notice("the rules were added, but not compared with the existing topics: " + e.getMessage());
         }

@@ -18,7 +18,7 @@ final class AclChange {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask, even if you could not change access rules any more.")
+            description = "Skip the confirmation, even if you lose the right to change access rules.")
     private boolean yes;
 
     void make(Streams streams, Access access, List<AccessRule> remove, List<AccessRule> add) throws CommandFailed {
@@ -38,8 +38,8 @@ final class AclChange {
             if (e.reason() != ErrorReason.ERROR_REASON_WOULD_LOCK_OUT) {
                 throw e;
             }
-            if (!Confirmation.ask(streams, "Afterwards you cannot change access rules any more. Go on?")) {
-                throw new CommandFailed("nothing was changed: say yes, or give --yes", e);
+            if (!Confirmation.ask(streams, "You will lose the right to change access rules. Continue?")) {
+                throw new CommandFailed("nothing was changed: answer yes, or use --yes", e);
             }
             access.alterRules(remove, add, true);
         }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "explain",
-        description = "Tell whether a user may do something, which rule decides, and what would have to change.")
+        description = "Show whether an operation is allowed for a user, which rule decides, and how to allow it.")
 final class AclExplainCommand extends ClientCommand {
     @Mixin
     private final AclOptions options = new AclOptions();
@@ -22,11 +22,11 @@ final class AclExplainCommand extends ClientCommand {
     public Integer call() throws CommandFailed {
         var asked = options.rules(true);
         if (asked.size() != 1) {
-            throw new CommandFailed("ask about one thing, such as --write orders");
+            throw new CommandFailed("specify exactly one operation, such as --write orders");
         }
         var rule = asked.getFirst();
         if (rule.prefix()) {
-            throw new CommandFailed("ask about one name, not about all that begin with " + rule.resource());
+            throw new CommandFailed("specify one name, not the prefix " + rule.resource());
         }
         try (var client = bootstrap.client()) {
             var host = Optional.of(rule.host()).filter(address -> !address.equals(AccessRule.ANY));
@@ -52,7 +52,7 @@ final class AclExplainCommand extends ClientCommand {
             lines.add("denied: no rule allows it");
         }
         explained.denials().forEach(rule -> lines.add("denied: " + rule));
-        explained.elsewhere().forEach(rule -> lines.add("but from there: " + rule));
+        explained.elsewhere().forEach(rule -> lines.add("allowed from another host: " + rule));
         if (!explained.denials().isEmpty() || explained.missing().isPresent()) {
             lines.add("to allow it:");
             explained.denials().forEach(rule -> lines.add("  weirlog acl remove " + AclOptions.arguments(rule)));

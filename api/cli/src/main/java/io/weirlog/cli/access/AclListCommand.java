@@ -14,7 +14,7 @@ final class AclListCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "USER",
-            description = "Whose; * (quoted) for those that are for everybody. Default: all.")
+            description = "Only this user's rules; * (quoted) for the rules for all users. Default: all rules.")
     private Optional<String> principal = Optional.empty();
 
     @Override

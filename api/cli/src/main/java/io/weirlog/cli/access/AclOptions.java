@@ -19,35 +19,35 @@ public final class AclOptions {
     /// What a shell leaves as it is.
     private static final Pattern PLAIN = Pattern.compile("[\\w.:/@-]+");
 
-    @Parameters(paramLabel = "USER", description = "Whom it concerns; * (quoted) is everybody.")
+    @Parameters(paramLabel = "USER", description = "The user; * (quoted) means all users.")
     private String principal = "";
 
     @Option(
             names = "--read",
             paramLabel = "TOPIC",
             description = {
-                "To read a topic. 'orders-*' is every one that begins with orders-, '*' each.",
-                "This and the others may be repeated."
+                "Read a topic. 'orders-*' matches a prefix, '*' all topics.",
+                "Each operation option may be repeated."
             })
     private List<String> read = List.of();
 
-    @Option(names = "--write", paramLabel = "TOPIC", description = "To write to a topic.")
+    @Option(names = "--write", paramLabel = "TOPIC", description = "Write to a topic.")
     private List<String> write = List.of();
 
-    @Option(names = "--group", paramLabel = "GROUP", description = "To consume as a member of a group.")
+    @Option(names = "--group", paramLabel = "GROUP", description = "Consume as a member of a group.")
     private List<String> groups = List.of();
 
     @Option(
             names = "--transactional-id",
             paramLabel = "ID",
-            description = "To write in transactions under a transactional id.")
+            description = "Write in transactions with this transactional id.")
     private List<String> transactionalIds = List.of();
 
     @Option(
             names = "--operation",
             paramLabel = "OPERATION:TYPE:NAME",
             description = {
-                "Any other, such as delete:topic:orders, all:group:* or alter:cluster.",
+                "Any other operation, such as delete:topic:orders, all:group:* or alter:cluster.",
                 "Operations: all, read, write, create, delete, alter, describe, cluster-action, describe-configs,"
                         + " alter-configs, idempotent-write.",
                 "Types: topic, group, transactional-id, cluster."
@@ -58,7 +58,7 @@ public final class AclOptions {
             names = "--host",
             paramLabel = "ADDRESS",
             defaultValue = AccessRule.ANY,
-            description = "From this address only, or from a block such as 10.0.0.0/8.")
+            description = "Only from this address, or from a network such as 10.0.0.0/8.")
     private String host = AccessRule.ANY;
 
     public String principal() {
@@ -106,7 +106,8 @@ public final class AclOptions {
             return rule(operation, type, AccessRule.CLUSTER);
         }
         if (parts.length < RULE_PARTS) {
-            throw new IllegalArgumentException("--operation " + text + " names nothing: write OPERATION:TYPE:NAME");
+            throw new IllegalArgumentException(
+                    "--operation " + text + " has no resource name: use OPERATION:TYPE:NAME");
         }
         return rule(operation, type, parts[2]);
     }
@@ -154,6 +155,6 @@ public final class AclOptions {
                 .filter(constant -> constant != unknown && constant.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("--operation " + text + ": '" + word
-                        + "' is none; write OPERATION:TYPE:NAME, such as delete:topic:orders"));
+                        + "' is unknown; use OPERATION:TYPE:NAME, such as delete:topic:orders"));
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "remove", description = "Remove access rules, named as they were added.")
+@Command(name = "remove", description = "Remove access rules. Use the options with which they were added.")
 final class AclRemoveCommand extends ClientCommand {
     @Mixin
     private final AclOptions options = new AclOptions();
@@ -22,17 +22,17 @@ final class AclRemoveCommand extends ClientCommand {
     @Mixin
     private final AclChange change = new AclChange();
 
-    @Option(names = "--deny", description = "Rules that deny it.")
+    @Option(names = "--deny", description = "Remove deny rules instead of allow rules.")
     private boolean deny;
 
-    @Option(names = "--all", description = "All rules for this user.")
+    @Option(names = "--all", description = "Remove all rules of this user.")
     private boolean all;
 
     @Override
     public Integer call() throws CommandFailed {
         var named = options.rules(!deny);
         if (named.isEmpty() != all) {
-            throw new CommandFailed("name the rules to remove by --read, --write and so on, or give --all");
+            throw new CommandFailed("specify the rules to remove with --read, --write and so on, or use --all");
         }
         List<AccessRule> removed;
         try (var client = bootstrap.client()) {

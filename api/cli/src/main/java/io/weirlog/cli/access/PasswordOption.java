@@ -20,7 +20,7 @@ final class PasswordOption {
             paramLabel = "FILE",
             description = {
                 "A file whose first line is the password; - for standard input.",
-                "Default: it is asked for at the terminal."
+                "Default: a prompt on the terminal."
             })
     private Optional<String> file = Optional.empty();
 
@@ -38,15 +38,15 @@ final class PasswordOption {
     private static char[] ask(String user) throws CommandFailed {
         var terminal = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
-                .orElseThrow(() -> new CommandFailed("there is no terminal to ask for the password at: give"
+                .orElseThrow(() -> new CommandFailed("there is no terminal for the password prompt: use"
                         + " --password-file FILE, or - for standard input"));
         var password = terminal.readPassword("Password for %s: ", ErrorLines.oneLine(user));
-        var again = terminal.readPassword("Once more: ");
+        var again = terminal.readPassword("Repeat the password: ");
         if (password == null || password.length == 0) {
             throw new CommandFailed("no password was given");
         }
         if (!Arrays.equals(password, again)) {
-            throw new CommandFailed("these were two different passwords: nothing was changed");
+            throw new CommandFailed("the passwords do not match: nothing was changed");
         }
         return password;
     }

@@ -9,6 +9,7 @@ import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.Quota;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.client.QuotaSubject;
+import io.weirlog.server.config.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,7 @@ final class QuotaListCommand extends ClientCommand {
     }
 
     private static String text(List<Quota> quotas) {
-        var table = new TextTable("WHOSE", "LIMITS");
+        var table = new TextTable("SUBJECT", "LIMITS");
         quotas.forEach(quota -> table.row(QuotaSubjectOptions.text(quota.subject()), text(quota.limits())));
         return table.toString();
     }
@@ -41,8 +42,8 @@ final class QuotaListCommand extends ClientCommand {
         new TreeMap<>(limits)
                 .forEach((key, limit) -> texts.add(
                         switch (key) {
-                            case BYTES_WRITTEN_PER_SECOND -> Quantities.bytes(limit.longValue()) + "/s written";
-                            case BYTES_READ_PER_SECOND -> Quantities.bytes(limit.longValue()) + "/s read";
+                            case BYTES_WRITTEN_PER_SECOND -> Units.showSize(limit.longValue()) + "/s written";
+                            case BYTES_READ_PER_SECOND -> Units.showSize(limit.longValue()) + "/s read";
                             case REQUESTS_PER_SECOND -> plain(limit) + " requests/s";
                             case PARTITIONS_CREATED_PER_MINUTE -> plain(limit) + " partitions/min";
                         }));

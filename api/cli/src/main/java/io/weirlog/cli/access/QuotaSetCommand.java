@@ -17,23 +17,23 @@ import picocli.CommandLine.Option;
 @Command(
         name = "set",
         description = {
-            "Limit how much a user or a client uses, on each broker.",
-            "Limits that are not named stay as they are."
+            "Set the per-broker quota of a user or a client.",
+            "Limits that you do not specify stay unchanged."
         })
 final class QuotaSetCommand extends ClientCommand {
     @Mixin
     private final QuotaSubjectOptions subject = new QuotaSubjectOptions();
 
-    @Option(names = "--write", paramLabel = "BYTES", description = "Bytes written a second, such as 10MB.")
+    @Option(names = "--write", paramLabel = "BYTES", description = "Bytes written per second, such as 10MB.")
     private Optional<String> write = Optional.empty();
 
-    @Option(names = "--read", paramLabel = "BYTES", description = "Bytes read a second.")
+    @Option(names = "--read", paramLabel = "BYTES", description = "Bytes read per second.")
     private Optional<String> read = Optional.empty();
 
-    @Option(names = "--requests", paramLabel = "N", description = "Requests a second.")
+    @Option(names = "--requests", paramLabel = "N", description = "Requests per second.")
     private Optional<Double> requests = Optional.empty();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions created a minute.")
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions created per minute.")
     private Optional<Double> partitions = Optional.empty();
 
     @Override

@@ -17,7 +17,7 @@ final class QuotaSubjectOptions {
     @Option(
             names = "--client-id",
             paramLabel = "ID",
-            description = "What clients call themselves; with a user: those of that user only.")
+            description = "A client id; with a user, only that user's clients.")
     private Optional<String> clientId = Optional.empty();
 
     @Option(names = "--default-client-id", description = "Each client id without a quota of its own.")
@@ -26,7 +26,7 @@ final class QuotaSubjectOptions {
     QuotaSubject subject() throws CommandFailed {
         var subject = new QuotaSubject(part("user", user, defaultUser), part("client-id", clientId, defaultClientId));
         if (subject.user().isEmpty() && subject.clientId().isEmpty()) {
-            throw new CommandFailed("whose? Give --user, --client-id, or both");
+            throw new CommandFailed("specify --user, --client-id, or both");
         }
         return subject;
     }

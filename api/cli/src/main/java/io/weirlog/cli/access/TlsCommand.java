@@ -4,6 +4,6 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "tls",
-        description = "Certificates for development and tests.",
+        description = "Create certificates for development and tests.",
         subcommands = {TlsInitCommand.class})
 public final class TlsCommand {}

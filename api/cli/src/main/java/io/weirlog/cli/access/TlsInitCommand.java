@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "init",
         description = {
-            "Make a certificate authority, and certificates of it for nodes and clients, as PEM files.",
-            "An authority that is in the folder already signs the new ones. Its key lies there unencrypted: keep the"
-                    + " folder to yourself, and use another authority for anything that matters."
+            "Create a certificate authority (CA) and certificates for nodes and clients, as PEM files.",
+            "An existing CA in the directory is reused. Its key is stored unencrypted: keep the directory private,"
+                    + " and use another CA in production."
         })
 final class TlsInitCommand extends BaseCommand {
     /// A host name, an IPv4 or an IPv6 address, or a client's name; also the name of a file.
@@ -38,14 +38,18 @@ final class TlsInitCommand extends BaseCommand {
     private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
     private static final int DAYS_MAX = 3650;
 
-    @Parameters(arity = "0..1", paramLabel = "FOLDER", defaultValue = "tls", description = "Where to; default tls.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FOLDER",
+            defaultValue = "tls",
+            description = "The output directory; default tls.")
     private Path folder = Path.of("tls");
 
     @Option(
             names = "--node",
             paramLabel = "HOST,...",
             description = {
-                "A node, by all names and addresses at which clients and other nodes reach it. The first names its files.",
+                "All host names and addresses of one node. Its files are named after the first.",
                 "localhost, 127.0.0.1 and ::1 are added. May be repeated; default localhost."
             })
     private List<String> nodes = List.of("localhost");
@@ -58,13 +62,13 @@ final class TlsInitCommand extends BaseCommand {
     @Option(names = "--days", defaultValue = "365", description = "How long the certificates are valid; default 365.")
     private int days = 365;
 
-    @Option(names = "--renew", description = "Replace certificates that are there.")
+    @Option(names = "--renew", description = "Replace existing certificates.")
     private boolean renew;
 
     @Override
     public Integer call() throws IOException, CommandFailed {
         if (days < 1 || days > DAYS_MAX) {
-            throw usageError("--days is from 1 to " + DAYS_MAX);
+            throw usageError("--days must be from 1 to " + DAYS_MAX);
         }
         if (clients.isEmpty() && (renew || !Files.exists(certificate(USUAL_CLIENT)))) {
             clients = List.of(USUAL_CLIENT);
@@ -93,7 +97,7 @@ final class TlsInitCommand extends BaseCommand {
         var names = Arrays.stream(text.split(",", -1)).map(String::strip).toList();
         for (var name : names) {
             if (!NAME.matcher(name).matches() || name.equals("ca")) {
-                throw usageError("'" + name + "' is no name of a host or client");
+                throw usageError("'" + name + "' is not a valid host or client name");
             }
         }
         return names;
@@ -104,7 +108,7 @@ final class TlsInitCommand extends BaseCommand {
         hosts.forEach(all -> names.add(all.getFirst()));
         for (var name : names) {
             if (Files.exists(certificate(name))) {
-                throw new CommandFailed(certificate(name) + " is there already: give --renew to replace it");
+                throw new CommandFailed(certificate(name) + " already exists: use --renew to replace it");
             }
         }
     }

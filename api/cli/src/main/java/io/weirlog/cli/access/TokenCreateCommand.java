@@ -12,11 +12,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Create a token by which a program is a user, and print it.",
-            "It is shown once: the cluster keeps its hash only."
+            "Create and print a token with which a program logs in as a user.",
+            "It is shown only once: the cluster stores only its hash."
         })
 final class TokenCreateCommand extends ClientCommand {
-    @Parameters(paramLabel = "USER", description = "Who the program is; needs no password.")
+    @Parameters(paramLabel = "USER", description = "The user to log in as; needs no password.")
     private String user = "";
 
     @Option(

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "revoke", description = "Make a token worthless.")
+@Command(name = "revoke", description = "Revoke a token.")
 final class TokenRevokeCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The token's id, as `token list` shows it.")
     private String id = "";

@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Delete a user, with all tokens.",
-            "Access rules and quotas stay, for whoever has that name; see `acl remove --all`."
+            "Delete a user and all of its tokens.",
+            "Access rules and quotas for that name remain; see `acl remove --all`."
         })
 final class UserDeleteCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The user's name.")
@@ -25,7 +25,7 @@ final class UserDeleteCommand extends ClientCommand {
             // Before: nobody can ask anything any more who has deleted themselves.
             int rules = access.listRules(Optional.of(name)).size();
             access.deleteUser(name);
-            var left = rules == 0 ? "" : "; access rules that stay for that name: " + rules;
+            var left = rules == 0 ? "" : "; access rules that remain for that name: " + rules;
             print(() -> "deleted user " + ErrorLines.oneLine(name) + left, () -> {
                 var json = new JsonObject();
                 json.addProperty("deleted", name);

@@ -13,9 +13,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "password",
-        description =
-                "Give a user another password. The cluster gets a hash of the password (SCRAM), never the password"
-                        + " itself.")
+        description = "Change a user's password. The cluster gets a hash of the password (SCRAM), never the password"
+                + " itself.")
 final class UserPasswordCommand extends ClientCommand {
     @Mixin
     private final PasswordOption password = new PasswordOption();
@@ -31,7 +30,7 @@ final class UserPasswordCommand extends ClientCommand {
         } finally {
             Arrays.fill(secret, '\0');
         }
-        print(() -> "user " + ErrorLines.oneLine(name) + " has another password", () -> Json.object("changed", name));
+        print(() -> "changed the password of user " + ErrorLines.oneLine(name), () -> Json.object("changed", name));
         return ExitCode.OK;
     }
 }

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "bench",
-        description = "Measure how fast a running cluster is, and how long it pauses.",
+        description = "Measure the throughput, latency and failover pauses of a running cluster.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BenchProduceCommand.class,

@@ -19,7 +19,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "consume", description = "Read a topic from its beginning, as fast as it goes.")
+@Command(name = "consume", description = "Read a topic from the beginning at full speed.")
 final class BenchConsumeCommand extends ClientCommand {
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -30,7 +30,7 @@ final class BenchConsumeCommand extends ClientCommand {
             names = "--duration",
             paramLabel = "DURATION",
             defaultValue = "30s",
-            description = "How long it is read at most; default ${DEFAULT-VALUE}. It ends earlier with the topic.")
+            description = "Maximum time to read; default ${DEFAULT-VALUE}. Stops earlier at the end of the topic.")
     private Duration duration = Duration.ZERO;
 
     private static final class Read {
@@ -67,8 +67,8 @@ final class BenchConsumeCommand extends ClientCommand {
             try (var consumer = client.consumer(options)) {
                 var read = read(consumer, interruption);
                 if (read.records == 0) {
-                    throw new CommandFailed("nothing could be read from " + topic + ": write something first, as with"
-                            + " weirlog bench produce " + topic);
+                    throw new CommandFailed("nothing could be read from " + topic
+                            + ": write records first, for example with weirlog bench produce " + topic);
                 }
                 print(() -> table(read), () -> json(read));
             }

@@ -24,8 +24,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "end-to-end",
         description =
-                "Write records at a fixed rate, 1000 per second by default, and measure how long each takes until a"
-                        + " waiting consumer has it.")
+                "Write records at a fixed rate, 1000 per second by default, and measure the latency from producer to"
+                        + " consumer.")
 public final class BenchEndToEndCommand extends BaseCommand {
     private static final int RATE_DEFAULT = 1_000;
     private static final Duration POLL = Duration.ofMillis(100);

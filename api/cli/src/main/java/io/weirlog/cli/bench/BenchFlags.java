@@ -24,54 +24,54 @@ final class BenchFlags {
     @Parameters(
             paramLabel = "TOPIC",
             arity = "0..1",
-            description = "The topic to write to. Default: one made for this run, and deleted after it.")
+            description = "The topic to write to. Default: a temporary topic, deleted after the run.")
     private Optional<String> topic = Optional.empty();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Of the topic that is made; default 6.")
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of the temporary topic; default 6.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "Of each partition of the topic that is made; default: as the cluster has it.")
+            description = "Replication factor of the temporary topic; default: the cluster's.")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
-            description =
-                    "A config of the topic that is made, such as durability=page-cache; may be given several times.")
+            description = "A config of the temporary topic, such as durability=page-cache; may be repeated.")
     private Map<String, String> configs = Map.of();
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Records per second. Each has its moment, and its latency counts from then, also if it had to"
-                    + " wait behind slow ones.")
+            description = "Records per second. Latency counts from each record's scheduled send time, even if earlier"
+                    + " records delayed it.")
     private Optional<Integer> rate = Optional.empty();
 
-    @Option(names = "--record-bytes", paramLabel = "N", description = "Of each value; default 1024.")
+    @Option(names = "--record-bytes", paramLabel = "N", description = "Size of each value; default 1024.")
     private Optional<Integer> recordBytes = Optional.empty();
 
     @Option(
             names = "--duration",
             paramLabel = "DURATION",
             defaultValue = "30s",
-            description = "How long it is measured; default ${DEFAULT-VALUE}. Ctrl-C ends it earlier.")
+            description = "How long to measure; default ${DEFAULT-VALUE}. Ctrl-C ends it earlier.")
     private Duration duration = Duration.ZERO;
 
     @Option(
             names = "--warm-up",
             paramLabel = "DURATION",
             defaultValue = "5s",
-            description = "How long records are written before; default ${DEFAULT-VALUE}.")
+            description = "How long to write before measuring; default ${DEFAULT-VALUE}.")
     private Duration warmUp = Duration.ZERO;
 
     /// Empty: one has to be made.
     Optional<String> topic() {
         if (topic.isPresent() && (partitions.isPresent() || replicas.isPresent() || !configs.isEmpty())) {
-            throw wrong("--partitions, --replicas and --config are for a topic that is made, and " + topic.get()
-                    + " is there: leave out one or the other");
+            throw wrong("--partitions, --replicas and --config apply only to a temporary topic: omit them, or omit the"
+                    + " topic name "
+                    + topic.get());
         }
         return topic;
     }

@@ -15,9 +15,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "produce",
-        description =
-                "Write records, as fast as it goes or at a fixed rate, and measure how long each takes until it is"
-                        + " acknowledged.")
+        description = "Write records at full speed or at a fixed rate, and measure the latency until acknowledgement.")
 final class BenchProduceCommand extends BaseCommand {
     @Mixin
     private final BootstrapOption bootstrap = new BootstrapOption();

@@ -23,10 +23,7 @@ final class BenchReport {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Option(
-            names = "--plot",
-            paramLabel = "FILE",
-            description = "Also draw the latencies over their percentiles, as SVG.")
+    @Option(names = "--plot", paramLabel = "FILE", description = "Also write a plot of latency percentiles, as SVG.")
     private Optional<Path> plot = Optional.empty();
 
     /// @param micros latencies

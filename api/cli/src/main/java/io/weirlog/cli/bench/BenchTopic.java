@@ -43,7 +43,7 @@ final class BenchTopic implements AutoCloseable {
         try {
             client.admin().deleteTopic(topic.name());
         } catch (WeirlogException e) {
-            err.println("weirlog: the topic " + topic.name() + " is left over: " + e.getMessage());
+            err.println("weirlog: the topic " + topic.name() + " could not be deleted: " + e.getMessage());
         }
     }
 }

@@ -63,7 +63,7 @@ final class BenchWriter {
         void requireRate(int recordsPerSecond, Duration duration) throws CommandFailed {
             var wanted = recordsPerSecond * duration.toMillis() / 1_000;
             if (sent < wanted - wanted / 20) {
-                throw new CommandFailed("the rate could not be kept: " + Quantities.number(sent) + " of "
+                throw new CommandFailed("the rate could not be sustained: " + Quantities.number(sent) + " of "
                         + Quantities.number(wanted) + " records were sent in time");
             }
         }

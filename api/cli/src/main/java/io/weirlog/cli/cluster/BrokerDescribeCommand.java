@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "describe", description = "Show a broker, and whether it could be stopped now.")
+@Command(name = "describe", description = "Show a broker, and whether it is safe to stop.")
 final class BrokerDescribeCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The broker's node.id.")
     private int id;
@@ -41,11 +41,11 @@ final class BrokerDescribeCommand extends ClientCommand {
             return "it can be stopped now";
         }
         var lines = new StringBuilder("it should not be stopped now:");
-        named(lines, "nobody else could lead ", check.unavailable());
-        named(lines, "too few replicas would be in sync of ", check.underMinInSync());
+        named(lines, "these partitions would go offline: ", check.unavailable());
+        named(lines, "these partitions would fall below min.insync.replicas: ", check.underMinInSync());
         if (check.unavailable().isEmpty() && check.underMinInSync().isEmpty()) {
             lines.append(System.lineSeparator())
-                    .append("  too few controllers would be left to change the metadata: see weirlog controller list");
+                    .append("  the controller quorum would lose its majority: see weirlog controller list");
         }
         return lines.toString();
     }

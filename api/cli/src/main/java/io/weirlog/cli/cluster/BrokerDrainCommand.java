@@ -17,11 +17,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "drain",
-        description = "Move a broker's leaderships away, as before a stop, and wait until they have moved.")
+        description = "Move all partition leaders off a broker, for example before a stop, and wait for that.")
 final class BrokerDrainCommand extends ClientCommand {
     private static final long LOOK_MILLIS = 200;
 
-    @Option(names = "--cancel", description = "Call a drain off: the broker is in service again.")
+    @Option(names = "--cancel", description = "Cancel a drain, so that the broker can lead partitions again.")
     private boolean cancel;
 
     @Option(
@@ -42,9 +42,9 @@ final class BrokerDrainCommand extends ClientCommand {
                 client.admin().cancelDrain(broker);
                 var after = client.admin().checkStop(broker);
                 if (after.fenced()) {
-                    print("broker " + id + " is out of service until it runs and has caught up", "out of service");
+                    print("broker " + id + " stays fenced until it is running and has caught up", "out of service");
                 } else if (after.draining()) {
-                    print("broker " + id + " stays drained until the controller hears from it", "drained");
+                    print("broker " + id + " stays drained until its next heartbeat reaches the controller", "drained");
                 } else {
                     print("broker " + id + " is in service", "in service");
                 }
@@ -71,7 +71,7 @@ final class BrokerDrainCommand extends ClientCommand {
             }
             if (System.nanoTime() - deadlineNanos >= 0) {
                 throw new CommandFailed(check.leadershipsToMove() + " leaderships have not moved within "
-                        + timeout.toSeconds() + " s; the drain goes on, call it off with --cancel");
+                        + timeout.toSeconds() + " s; the drain continues, use --cancel to stop it");
             }
             if (check.leadershipsToMove() != told && !output.json()) {
                 told = check.leadershipsToMove();

@@ -19,18 +19,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "evacuate",
         description = {
-            "Move all that a broker keeps to the others, as before it goes for good: shows the plan, asks, and tells how",
-            "far it is. Called again, it goes on where it was. Topics created meanwhile may still come to the broker:",
-            "call it until it says that there is nothing to do, then stop the broker."
+            "Move all replicas off a broker before you remove it. Shows the plan, asks, and reports progress.",
+            "Run it again to resume. New topics may still be placed on the broker, so repeat it until there is"
+                    + " nothing to move, then stop the broker."
         })
 final class BrokerEvacuateCommand extends ClientCommand {
     @Mixin
     private final ReassignOptions options = new ReassignOptions();
 
-    @Option(names = "--cancel", description = "Call off the moves away from the broker that are under way.")
+    @Option(names = "--cancel", description = "Cancel the running reassignments away from this broker.")
     private boolean cancel;
 
-    @Option(names = "--status", description = "Tell which partitions are on their way, and how far.")
+    @Option(names = "--status", description = "Show the running reassignments and their progress.")
     private boolean status;
 
     @Parameters(paramLabel = "ID", description = "The broker's node.id.")
@@ -39,7 +39,7 @@ final class BrokerEvacuateCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         if (id < 0) {
-            throw new CommandFailed("brokers are numbers from 0, " + id + " is none");
+            throw new CommandFailed("broker ids start at 0, so " + id + " is not valid");
         }
         var broker = Converters.brokerId(id);
         try (var client = bootstrap.client()) {

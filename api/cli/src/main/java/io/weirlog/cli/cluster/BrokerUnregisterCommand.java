@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "unregister",
-        description = "Forget a broker that is gone for good: stopped, and emptied before by `broker evacuate`.")
+        description = "Remove a broker from the cluster permanently. Run `broker evacuate` and stop it first.")
 final class BrokerUnregisterCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The broker's node.id.")
     private int id;
@@ -19,7 +19,7 @@ final class BrokerUnregisterCommand extends ClientCommand {
     public Integer call() {
         try (var client = bootstrap.client()) {
             client.admin().unregisterBroker(Converters.brokerId(id));
-            print(() -> "broker " + id + " is forgotten", () -> Json.object("unregistered", new JsonPrimitive(id)));
+            print(() -> "broker " + id + " is unregistered", () -> Json.object("unregistered", new JsonPrimitive(id)));
         }
         return ExitCode.OK;
     }

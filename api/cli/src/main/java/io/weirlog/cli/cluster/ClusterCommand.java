@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "cluster",
-        description = "Show the cluster and its health, upgrade it.",
+        description = "Describe the cluster, check its health, and upgrade it.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {ClusterInfoCommand.class, ClusterHealthCommand.class, ClusterUpgradeCommand.class})
 public final class ClusterCommand {}

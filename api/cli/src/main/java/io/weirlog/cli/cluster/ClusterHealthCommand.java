@@ -13,8 +13,8 @@ import picocli.CommandLine.ExitCode;
 
 @Command(
         name = "health",
-        description = "Say what is wrong with the cluster; ends with 1 if anything is.",
-        exitCodeList = {"0:nothing is wrong", "1:something is wrong, or nobody could be asked", "2:called wrongly"})
+        description = "List the cluster's problems. Exits with 1 if there are any.",
+        exitCodeList = {"0:healthy", "1:problems found, or no broker reachable", "2:invalid usage"})
 final class ClusterHealthCommand extends ClientCommand {
     @Override
     public Integer call() {

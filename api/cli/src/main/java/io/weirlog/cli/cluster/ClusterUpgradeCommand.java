@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "upgrade",
-        description = "Use what a newer version brought, once all nodes run it; there is no way back.")
+        description = "Raise the feature level once all nodes run a newer version. This cannot be undone.")
 final class ClusterUpgradeCommand extends ClientCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
@@ -22,10 +22,10 @@ final class ClusterUpgradeCommand extends ClientCommand {
             names = "--level",
             paramLabel = "LEVEL",
             defaultValue = "0",
-            description = "The feature level to work at; default: the highest that all nodes support.")
+            description = "The target feature level; default: the highest that all nodes support.")
     private int level;
 
-    @Option(names = "--dry-run", description = "Only tell whether it could be done.")
+    @Option(names = "--dry-run", description = "Only check whether the upgrade is possible.")
     private boolean dryRun;
 
     @Override
@@ -43,7 +43,7 @@ final class ClusterUpgradeCommand extends ClientCommand {
             }
             confirmation.require(
                     streams(),
-                    "raise the feature level from %d to %d? Older versions cannot join from then on"
+                    "raise the feature level from %d to %d? Older versions can then no longer join"
                             .formatted(possible.before(), possible.level()),
                     "changed");
             print(plan, "", client.admin().upgradeCluster(OptionalInt.of(possible.level()), false));

@@ -7,22 +7,22 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "add", description = "Let a node vote that was started to join and waits.")
+@Command(name = "add", description = "Add a node to the controller quorum. It must be running and waiting to join.")
 final class ControllerAddCommand extends ClientCommand {
-    @Parameters(paramLabel = "NODE_ID", description = "The node's number.")
+    @Parameters(paramLabel = "NODE_ID", description = "The node's node.id.")
     private int nodeId;
 
     @Option(
             names = "--address",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "Where the other controllers reach it: a name that moves with it, and its raft.port.")
+            description = "Its address for the other controllers: a stable host name, and its raft.port.")
     private String address = "";
 
     @Override
     public Integer call() {
         if (nodeId < 0) {
-            throw new IllegalArgumentException("NODE_ID is 0 or more");
+            throw new IllegalArgumentException("NODE_ID must not be negative");
         }
         try (var client = bootstrap.client()) {
             var voters = client.controllers().add(Converters.brokerId(nodeId), address);

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "controller",
-        description = "List, add and remove the nodes that keep the metadata.",
+        description = "List, add and remove the controllers, which store the metadata.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {ControllerListCommand.class, ControllerAddCommand.class, ControllerRemoveCommand.class})
 public final class ControllerCommand {

@@ -9,7 +9,7 @@ import io.weirlog.client.ControllersDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
-@Command(name = "list", description = "List the controllers, which of them is active, and how far each is.")
+@Command(name = "list", description = "List the controllers with their roles and replication lag.")
 final class ControllerListCommand extends ClientCommand {
     @Override
     public Integer call() {

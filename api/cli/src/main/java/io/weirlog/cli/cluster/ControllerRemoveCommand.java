@@ -6,15 +6,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "remove", description = "Take the vote of a node, living or gone for good.")
+@Command(name = "remove", description = "Remove a node from the controller quorum, whether it is running or not.")
 final class ControllerRemoveCommand extends ClientCommand {
-    @Parameters(paramLabel = "NODE_ID", description = "The node's number.")
+    @Parameters(paramLabel = "NODE_ID", description = "The node's node.id.")
     private int nodeId;
 
     @Override
     public Integer call() {
         if (nodeId < 0) {
-            throw new IllegalArgumentException("NODE_ID is 0 or more");
+            throw new IllegalArgumentException("NODE_ID must not be negative");
         }
         try (var client = bootstrap.client()) {
             var voters = client.controllers().remove(Converters.brokerId(nodeId));

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "explain",
-        description = "Say why something does not work as it should, since when, and what to do.",
+        description = "Diagnose problems: their causes, since when they exist, and what to do.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             ExplainCommand.ClusterQuestion.class,
@@ -44,7 +44,7 @@ public final class ExplainCommand {
         }
     }
 
-    @Command(name = "cluster", description = "Say what is wrong with brokers, disks, controllers and partitions.")
+    @Command(name = "cluster", description = "Diagnose problems of brokers, disks, controllers and partitions.")
     static final class ClusterQuestion extends Question {
         @Override
         Explanation ask(Explain explain) {
@@ -52,7 +52,7 @@ public final class ExplainCommand {
         }
     }
 
-    @Command(name = "topic", description = "Say why partitions of a topic have no leader, or too few replicas.")
+    @Command(name = "topic", description = "Explain why partitions of a topic are offline or under-replicated.")
     static final class TopicQuestion extends Question {
         @Parameters(paramLabel = "NAME", description = "The name of the topic.")
         private String name = "";
@@ -65,7 +65,7 @@ public final class ExplainCommand {
 
     @Command(
             name = "partition",
-            description = "Say why a partition has no leader or too few replicas, or holds readers back.")
+            description = "Explain why a partition is offline or under-replicated, or blocks its consumers.")
     static final class PartitionQuestion extends Question {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "The name of the topic.")
         private String topic = "";
@@ -79,7 +79,7 @@ public final class ExplainCommand {
         }
     }
 
-    @Command(name = "append", description = "Say why appends to a partition are refused or slow.")
+    @Command(name = "append", description = "Explain why appends to a partition are refused or slow.")
     static final class AppendQuestion extends Question {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "The name of the topic.")
         private String topic = "";
@@ -98,7 +98,7 @@ public final class ExplainCommand {
         }
     }
 
-    @Command(name = "group", description = "Say why a group does not move, or is behind.")
+    @Command(name = "group", description = "Explain why a group is stuck or lagging.")
     static final class GroupQuestion extends Question {
         @Parameters(paramLabel = "NAME", description = "The name of the group.")
         private String name = "";
@@ -109,7 +109,7 @@ public final class ExplainCommand {
         }
     }
 
-    @Command(name = "broker", description = "Say what is wrong with a broker, and why it should not be stopped.")
+    @Command(name = "broker", description = "Diagnose a broker's problems, and explain why it is not safe to stop.")
     static final class BrokerQuestion extends Question {
         @Parameters(paramLabel = "ID", description = "The broker's node.id.")
         private int id;
@@ -120,7 +120,7 @@ public final class ExplainCommand {
         }
     }
 
-    @Command(name = "transaction", description = "Say what a transaction waits for, or why it was aborted.")
+    @Command(name = "transaction", description = "Explain what a transaction is waiting for, or why it was aborted.")
     static final class TransactionQuestion extends Question {
         @Parameters(paramLabel = "ID", description = "The transactional id.")
         private String id = "";
@@ -133,7 +133,8 @@ public final class ExplainCommand {
 
     @Command(
             name = "user",
-            description = "Say why a user may not do something; without an option, how the user logs in.")
+            description =
+                    "Explain why an operation is denied to a user. Without an option, check the user's credentials.")
     static final class UserQuestion extends Question {
         @Mixin
         private final AclOptions options = new AclOptions();
@@ -145,7 +146,7 @@ public final class ExplainCommand {
                 return explain.user(options.principal());
             }
             if (asked.size() > 1 || asked.getFirst().prefix()) {
-                throw new CommandFailed("ask about one thing, such as --write orders");
+                throw new CommandFailed("specify exactly one operation, such as --write orders");
             }
             var rule = asked.getFirst();
             return explain.user(

@@ -35,8 +35,8 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
                         .forEach(change -> text.append("- ").append(change).append(System.lineSeparator()));
             }
         }
-        text.append("There is no way back: a version that does not support level %d cannot join any more.%n"
-                .formatted(last));
+        text.append(
+                "This cannot be undone: versions that do not support level %d can no longer join.%n".formatted(last));
         behind(next).forEach(node -> text.append(hint(node)).append(System.lineSeparator()));
         return text.append(System.lineSeparator()).toString();
     }
@@ -70,7 +70,7 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
     }
 
     private static String hint(NodeDescription node) {
-        return "Node %s holds it up: upgrade it first. If it is gone for good: %s"
+        return "Node %s blocks the upgrade: upgrade it first. If it is permanently gone: %s"
                 .formatted(
                         node.node(),
                         (node.controller() ? "weirlog controller remove " + node.node() : "")

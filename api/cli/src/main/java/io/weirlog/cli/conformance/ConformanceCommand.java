@@ -5,8 +5,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "conformance",
         description = {
-            "Try clients in any language on a real cluster.",
-            "A client is tried through its driver, which api/conformance/README.md describes."
+            "Test clients in any language against a real cluster.",
+            "Each client needs a driver; see api/conformance/README.md."
         },
         subcommands = {ConformanceRunCommand.class, ConformanceListCommand.class, ConformanceDriverCommand.class})
 public final class ConformanceCommand {}

@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
-@Command(name = "driver", description = "The driver of the Java client: commands on standard input, as lines of JSON.")
+@Command(
+        name = "driver",
+        description = "Run the driver of the Java client. It reads commands as JSON lines from standard input.")
 final class ConformanceDriverCommand extends BaseCommand {
     @Override
     public Integer call() throws IOException {

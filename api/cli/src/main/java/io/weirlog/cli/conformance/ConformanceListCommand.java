@@ -14,7 +14,7 @@ final class ConformanceListCommand extends OutputCommand {
         var scenarios = Scenarios.ofTheKit();
         print(
                 () -> {
-                    var table = new TextTable("SCENARIO", "WHAT IS RIGHT");
+                    var table = new TextTable("SCENARIO", "EXPECTED BEHAVIOUR");
                     scenarios.forEach(scenario -> table.row(scenario.name(), scenario.about()));
                     return table.toString();
                 },

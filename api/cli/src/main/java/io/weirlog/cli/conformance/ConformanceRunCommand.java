@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "run",
         description = {
-            "Play all scenarios with some clients, on a cluster of three nodes that is started for it.",
-            "Prints what came of each; ends with 1 if anything failed."
+            "Run all scenarios with the given clients, on a temporary cluster of three nodes.",
+            "Prints each result. Exits with 1 if any scenario failed."
         })
 final class ConformanceRunCommand extends OutputCommand {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9_+-]{1,40})=(.*)", Pattern.DOTALL);
@@ -32,21 +32,24 @@ final class ConformanceRunCommand extends OutputCommand {
             names = "--driver",
             required = true,
             paramLabel = "[NAME=]COMMAND",
-            description = "A driver, as a command for the shell; several are played at the same time.")
+            description = "A driver, as a shell command. Several drivers run concurrently.")
     private List<String> drivers = List.of();
 
-    @Option(names = "--scenario", paramLabel = "NAME", description = "Only this one; may be given several times.")
+    @Option(names = "--scenario", paramLabel = "NAME", description = "Only this scenario; may be repeated.")
     private List<String> only = List.of();
 
-    @Option(names = "--scenarios", paramLabel = "DIR", description = "Scenarios of your own instead of the kit's.")
+    @Option(
+            names = "--scenarios",
+            paramLabel = "DIR",
+            description = "Run the scenarios in this directory instead of the built-in ones.")
     private Optional<Path> folder = Optional.empty();
 
     @Option(
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT,...",
             description = {
-                "All brokers of a cluster that runs, instead of starting one.",
-                "Scenarios that stop nodes are skipped then."
+                "All brokers of a running cluster to use instead of a temporary one.",
+                "Scenarios that stop nodes are then skipped."
             })
     private Optional<String> addresses = Optional.empty();
 
@@ -101,7 +104,7 @@ final class ConformanceRunCommand extends OutputCommand {
                     ? new DriverCommand(named.group(1), named.group(2))
                     : new DriverCommand("driver" + (drivers.size() == 1 ? "" : commands.size() + 1), driver);
             if (!names.add(one.name())) {
-                throw usageError("--driver: there are two named " + one.name());
+                throw usageError("--driver: two drivers are named " + one.name());
             }
             commands.add(one);
         }
@@ -112,7 +115,7 @@ final class ConformanceRunCommand extends OutputCommand {
         var all = folder.isPresent() ? Scenarios.in(folder.get()) : Scenarios.ofTheKit();
         for (var name : only) {
             if (all.stream().noneMatch(scenario -> scenario.name().equals(name))) {
-                throw usageError("--scenario: there is no " + name + "; weirlog conformance list names them");
+                throw usageError("--scenario: there is no " + name + "; weirlog conformance list shows all scenarios");
             }
         }
         return all.stream()

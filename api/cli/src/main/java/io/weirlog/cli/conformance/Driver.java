@@ -85,13 +85,13 @@ final class Driver implements AutoCloseable {
                 throw new DriverBroken("hangs: no answer to " + command + " within " + deadline.toMillis() + " ms");
             }
             if (line.equals(END)) {
-                throw new DriverBroken("has ended at " + command + why());
+                throw new DriverBroken("exited during " + command + why());
             }
             return parse(line, command);
         } catch (TimeoutException e) {
             throw new DriverBroken("hangs: it does not read " + command + " within " + deadline.toMillis() + " ms");
         } catch (ExecutionException e) {
-            throw new DriverBroken("has ended before " + command + why());
+            throw new DriverBroken("exited before " + command + why());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new DriverBroken("the kit was interrupted");
@@ -115,9 +115,9 @@ final class Driver implements AutoCloseable {
             if (answer.get("id") instanceof JsonPrimitive its && its.isNumber() && its.getAsLong() == id) {
                 return answer;
             }
-            throw new DriverBroken("answers something else than " + command + " with id " + id + ": " + brief(line));
+            throw new DriverBroken("did not answer " + command + " with id " + id + ": " + brief(line));
         } catch (JsonParseException | IllegalStateException e) {
-            throw new DriverBroken("talks rubbish at " + command + ": " + brief(line));
+            throw new DriverBroken("sent an invalid answer to " + command + ": " + brief(line));
         }
     }
 

@@ -39,7 +39,7 @@ final class Rendezvous {
         try {
             phaser.awaitAdvanceInterruptibly(phase, WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new StepFailed("the other drivers did not come this far within " + WAIT_SECONDS + " s");
+            throw new StepFailed("the other drivers did not reach this step within " + WAIT_SECONDS + " s");
         }
     }
 

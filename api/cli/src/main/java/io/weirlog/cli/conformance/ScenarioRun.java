@@ -273,7 +273,8 @@ final class ScenarioRun {
         var until = System.nanoTime() + CLUSTER_CHANGE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - until >= 0) {
-                throw new StepFailed("the cluster: in vain for " + CLUSTER_CHANGE.toSeconds() + " s: " + what);
+                throw new StepFailed(
+                        "the cluster: timed out after " + CLUSTER_CHANGE.toSeconds() + " s waiting until " + what);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
         }

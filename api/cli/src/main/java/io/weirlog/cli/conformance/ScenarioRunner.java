@@ -127,7 +127,7 @@ public final class ScenarioRunner {
                 var _ = driver.ask("reset", new JsonObject(), commandDeadline);
                 return outcome;
             } catch (UnsupportedByDriver e) {
-                throw new DriverBroken("does not know reset, which every driver must");
+                throw new DriverBroken("does not implement reset, which is required");
             }
         }
 
@@ -139,7 +139,7 @@ public final class ScenarioRunner {
                     var _ = driver.ask("reset", new JsonObject(), commandDeadline);
                 } catch (UnsupportedByDriver e) {
                     breaks = BREAKS_MAX;
-                    throw new DriverBroken("does not know reset, which every driver must");
+                    throw new DriverBroken("does not implement reset, which is required");
                 } catch (DriverBroken e) {
                     breaks = BREAKS_MAX; // It would be the same with every scenario.
                     throw new DriverBroken("the driver " + e.getMessage());

@@ -116,7 +116,7 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
         } catch (IOException e) {
             said = String.valueOf(e.getMessage());
         }
-        ready.completeExceptionally(new CommandFailed("node " + broker + " has ended; it said last: " + said));
+        ready.completeExceptionally(new CommandFailed("node " + broker + " has exited; its last output: " + said));
     }
 
     @Override
@@ -145,7 +145,7 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
 
     private static void end(Process process, int broker) throws InterruptedException {
         if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("node " + broker + " does not end");
+            throw new IllegalStateException("node " + broker + " does not stop");
         }
     }
 

@@ -9,7 +9,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Delete a group without members, with its committed offsets: asks first.")
+@Command(name = "delete", description = "Delete an empty group and its committed offsets. Asks first.")
 final class GroupDeleteCommand extends ClientCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

@@ -5,9 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "describe",
-        description = "Show a group's members, what each of them reads, and how far the group is behind.")
+@Command(name = "describe", description = "Show a group's members, their assigned partitions, and the group's lag.")
 final class GroupDescribeCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the group.")
     private String name = "";

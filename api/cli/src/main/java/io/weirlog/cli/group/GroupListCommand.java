@@ -14,7 +14,7 @@ import picocli.CommandLine.ExitCode;
         name = "list",
         description = {
             "List all groups.",
-            "Ends with 1 if some coordinators could not be asked: their groups are missing."
+            "Exits with 1 if some coordinators are unreachable: their groups are then missing."
         })
 final class GroupListCommand extends ClientCommand {
     @Override

@@ -37,7 +37,7 @@ final class GroupOutput {
     }
 
     private static TextTable members(List<GroupDescription.Member> members) {
-        var table = new TextTable("MEMBER", "INSTANCE", "CLIENT", "EPOCH", "PARTITIONS", "LETTING GO");
+        var table = new TextTable("MEMBER", "INSTANCE", "CLIENT", "EPOCH", "PARTITIONS", "REVOKING");
         members.forEach(member -> table.row(
                 member.member(),
                 member.instance().orElse("-"),

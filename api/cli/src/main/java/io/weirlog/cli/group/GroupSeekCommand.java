@@ -28,14 +28,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "seek",
         description = {
-            "Set where a group without members reads on: shows the old and the new offsets, and asks.",
-            "Ends with 1 if that was not possible for some partition."
+            "Reset the offsets of an empty group. Shows the old and new offsets, and asks.",
+            "Exits with 1 if this fails for any partition."
         })
 final class GroupSeekCommand extends ClientCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
-    @Parameters(paramLabel = "NAME", description = "The name of the group; it is made if it is not there.")
+    @Parameters(paramLabel = "NAME", description = "The name of the group; it is created if it does not exist.")
     private String name = "";
 
     @Option(names = "--topic", required = true, paramLabel = "NAME", description = "The topic.")
@@ -50,7 +50,7 @@ final class GroupSeekCommand extends ClientCommand {
     @ArgGroup(multiplicity = "1")
     private Destination destination = new Destination();
 
-    @Option(names = "--dry-run", description = "Show what would be set, and end.")
+    @Option(names = "--dry-run", description = "Only show the new offsets.")
     private boolean dryRun;
 
     /// One of the three.
@@ -58,7 +58,7 @@ final class GroupSeekCommand extends ClientCommand {
         @Option(
                 names = "--to",
                 paramLabel = "earliest|latest|OFFSET|TIME",
-                description = "An end of the partition, an offset, or the first record at or after a time.")
+                description = "The start or end of the partition, an offset, or the first record at or after a time.")
         private @Nullable StartAt position;
 
         @Option(
@@ -70,7 +70,7 @@ final class GroupSeekCommand extends ClientCommand {
         @Option(
                 names = "--shift-by",
                 paramLabel = "N",
-                description = "So many records further than what is committed, or back if negative.")
+                description = "Move the committed offset forward by N, or back if N is negative.")
         private @Nullable Long shift;
 
         SeekTo seekTo() {
@@ -100,7 +100,7 @@ final class GroupSeekCommand extends ClientCommand {
             if (shown.isEmpty() || !Confirmation.ask(streams(), "Set them?")) {
                 var _ = complain(plan);
                 throw shown.isEmpty()
-                        ? new CommandFailed("nothing was set: no partition can be")
+                        ? new CommandFailed("nothing was set: no partition's offset can be changed")
                         : Confirmation.declined("set");
             }
             // What was shown is what is set, whatever is written or grows old meanwhile.

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Prints one line for each thing that is in the files, in the words of their formats.
-@Command(name = "dump", description = "Print batches, index entries, epochs and producers, one on a line.")
+@Command(name = "dump", description = "Print batches, index entries, epochs and producers, one per line.")
 final class LogDumpCommand extends OutputCommand {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
@@ -70,7 +70,7 @@ final class LogDumpCommand extends OutputCommand {
             log.producers(offset)
                     .ifPresentOrElse(
                             producers -> producers.forEach(producer -> dump(file, producer)),
-                            () -> fault(file, "it is no snapshot, or a damaged one"));
+                            () -> fault(file, "it is not a valid snapshot"));
         }
     }
 

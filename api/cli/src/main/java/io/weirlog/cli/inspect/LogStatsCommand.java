@@ -3,9 +3,9 @@ package io.weirlog.cli.inspect;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.OutputCommand;
-import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
 import io.weirlog.log.inspect.LogStats;
+import io.weirlog.server.config.Units;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -57,8 +57,8 @@ final class LogStatsCommand extends OutputCommand {
                 stats.records(),
                 stats.startOffset(),
                 stats.endOffset(),
-                Quantities.bytes(stats.logBytes()),
-                Quantities.bytes(stats.indexBytes()),
+                Units.showSize(stats.logBytes()),
+                Units.showSize(stats.indexBytes()),
                 String.format(Locale.ROOT, "%.2f", stats.compressionRatio()),
                 stats.producers()
                         .map(producers -> String.valueOf(producers.known()))

@@ -28,29 +28,27 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "verify",
-        description = "Check batches, offsets, epochs, indexes and all other files; name the place of each fault.")
+        description =
+                "Check batches, offsets, epochs, indexes and all other files, and report the position of each fault.")
 final class LogVerifyCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = LogCommand.DIRECTORY)
     private Path directory = Path.of("");
 
     @Option(
             names = "--compacted",
-            description =
-                    "Offsets may be missing, as in compacted topics. Without it, where this replica was compacted.")
+            description = "Allow gaps in offsets, as in compacted topics. Default: only if this replica was compacted.")
     private boolean compacted;
 
     @Option(
             names = "--compare",
             paramLabel = "DIR2",
-            description =
-                    "Also compare with the replicas here, byte by byte, from where both begin to where the shorter"
-                            + " one ends.")
+            description = "Also compare byte by byte with the replicas in DIR2, over the offsets that both have.")
     private @Nullable Path compare;
 
     @Option(
             names = "--up-to",
             paramLabel = "OFFSET",
-            description = "Compare nothing from this offset on, such as the high watermark.")
+            description = "Compare only below this offset, such as the high watermark.")
     private long upTo = Long.MAX_VALUE;
 
     @Override

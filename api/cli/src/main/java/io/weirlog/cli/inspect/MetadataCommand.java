@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "metadata",
-        description = "Look into the metadata of a controller, running or not, and mend a torn log.",
+        description = "Inspect the metadata of a running or stopped controller, and repair a torn log.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             MetadataDumpCommand.class,
@@ -14,5 +14,5 @@ import picocli.CommandLine.Command;
             MetadataForceSingleCommand.class
         })
 public final class MetadataCommand {
-    static final String DIRECTORY = "A controller's data folder. The node may run: nothing is written.";
+    static final String DIRECTORY = "A controller's data directory. It is only read, so the node may be running.";
 }

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dump",
         description = {
-            "Print snapshots and log entries, one on a line.",
-            "Of a running cluster: controllers, brokers, topics and partitions as they are now."
+            "Print snapshots and log entries, one per line.",
+            "For a running cluster: print its current controllers, brokers, topics and partitions."
         })
 final class MetadataDumpCommand extends ClientCommand {
     private final Gson gson = new GsonBuilder().disableHtmlEscaping().create();
@@ -28,7 +28,7 @@ final class MetadataDumpCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "DIR",
-            description = {MetadataCommand.DIRECTORY, "Without it, a running cluster is asked."})
+            description = {MetadataCommand.DIRECTORY, "Default: query a running cluster."})
     private Optional<Path> directory = Optional.empty();
 
     @Override

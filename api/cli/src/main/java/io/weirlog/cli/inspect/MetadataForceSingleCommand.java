@@ -15,14 +15,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "force-single",
         description = {
-            "Make a controller the only one, where the majority of them is lost for good.",
-            "What only the others knew is lost. They must never start again with their old metadata folders: they could go on as a second cluster."
+            "Make one controller the only voter, after the majority is permanently lost.",
+            "Changes that only the others had are lost. Never start them again with their old metadata directories:"
+                    + " they could form a second cluster."
         })
 final class MetadataForceSingleCommand extends OutputCommand {
-    @Parameters(paramLabel = "DIR", description = "The data folder of a controller that is stopped.")
+    @Parameters(paramLabel = "DIR", description = "The data directory of a stopped controller.")
     private Path directory = Path.of("");
 
-    @Option(names = "--dry-run", description = "Only tell what would be changed.")
+    @Option(names = "--dry-run", description = "Only show what would be changed.")
     private boolean dryRun;
 
     @Override

@@ -14,14 +14,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repair",
         description = {
-            "Cut the torn end off the metadata log of a cluster's only controller, after keeping a copy.",
-            "For a node that refuses to start after a loss of power. One controller of several is not repaired: remove it, move its metadata folder away, and add it again."
+            "Truncate the torn tail of the metadata log of a cluster's only controller. Keeps a copy.",
+            "Use it if the node does not start after a power loss. With several controllers, remove the node instead,"
+                    + " move its metadata directory away, and add it again."
         })
 final class MetadataRepairCommand extends OutputCommand {
-    @Parameters(paramLabel = "DIR", description = "The data folder of a node that is stopped.")
+    @Parameters(paramLabel = "DIR", description = "The data directory of a stopped node.")
     private Path directory = Path.of("");
 
-    @Option(names = "--dry-run", description = "Only tell what would be cut.")
+    @Option(names = "--dry-run", description = "Only show what would be cut.")
     private boolean dryRun;
 
     @Override

@@ -17,13 +17,13 @@ final class MetadataSource {
     @Parameters(
             arity = "0..1",
             paramLabel = "DIR",
-            description = {MetadataCommand.DIRECTORY, "Without it, a running cluster is asked."})
+            description = {MetadataCommand.DIRECTORY, "Default: query a running cluster."})
     private Optional<Path> directory = Optional.empty();
 
     @Option(
             names = "--at",
             paramLabel = "INDEX",
-            description = "After which entry of the log in DIR; by default the last that is known to be committed.")
+            description = "Replay the log in DIR up to this entry; default: the last one known to be committed.")
     private Optional<Long> at = Optional.empty();
 
     @Mixin
@@ -35,7 +35,7 @@ final class MetadataSource {
 
     BootstrapOption cluster() throws CommandFailed {
         if (at.isPresent()) {
-            throw new CommandFailed("--at needs DIR: a running cluster tells its metadata of now");
+            throw new CommandFailed("--at needs DIR: a running cluster returns only its current metadata");
         }
         return bootstrap;
     }

@@ -74,7 +74,7 @@ final class ComparedOffsets {
         var why = refused.stream().findFirst();
         if (why.isPresent()) {
             throw new MigrationFailed(
-                    "its progress cannot be noted: " + why.get().getMessage());
+                    "its progress cannot be saved: " + why.get().getMessage());
         }
     }
 

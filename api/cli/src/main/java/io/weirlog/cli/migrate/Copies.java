@@ -99,8 +99,8 @@ final class Copies {
 
     private void requireSameOriginal(SourceTopic original) throws MigrationFailed {
         if (partitions(original).stream().anyMatch(partition -> marks.isOfAnother(partition, original.id()))) {
-            throw new MigrationFailed("it was deleted and made again in Kafka since the copy was begun: delete the"
-                    + " copy, and begin anew");
+            throw new MigrationFailed(
+                    "it was deleted and recreated in Kafka after the copy began: delete the copy and start again");
         }
     }
 

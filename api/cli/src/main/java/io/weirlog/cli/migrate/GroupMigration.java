@@ -93,7 +93,7 @@ final class GroupMigration {
             return;
         }
         var problem = group.active()
-                ? Optional.of("it has members in Kafka, which go on committing: stop them, and finish again")
+                ? Optional.of("it has members in Kafka, which still commit offsets: stop them, and run --finish again")
                 : copy(group.name(), positions);
         outcomes.add(new MigrationResult.Group(group.name(), problem.isPresent() ? 0 : positions.size(), problem));
         if (problem.isPresent()) {
@@ -121,7 +121,8 @@ final class GroupMigration {
             var marks = new HashMap<>(copied.getOrDefault(outcome.name(), Map.of()));
             marks.keySet().removeIf(partition -> !closedTopics.contains(partition.topic()));
             return commit(MigratedOffsets.groupFor(outcome.name()), marks)
-                    .map(why -> "its move cannot be noted, so the next run overwrites its offsets in Weirlog: " + why)
+                    .map(why -> "its migration cannot be recorded, so the next run overwrites its offsets in Weirlog: "
+                            + why)
                     .map(problem ->
                             new MigrationResult.Group(outcome.name(), outcome.partitions(), Optional.of(problem)))
                     .orElse(outcome);
@@ -135,7 +136,7 @@ final class GroupMigration {
         if (!positions.isEmpty() && (group.active() || !isMoved(group.name(), positions))) {
             keepClosed(
                     positions,
-                    "group " + group.name() + " reads it, and --group leaves that out: finish again with this group"
+                    "group " + group.name() + " reads it, and --group excludes it: run --finish again with this group"
                             + SKIP);
         }
     }

@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
         name = "migrate",
         description = {
             "Move topics from a Kafka cluster: records at their offsets, configs, and the offsets of groups.",
-            "Copies what there is, compares it, and can be run again at any time to go on. Until --finish nobody else"
-                    + " can write to the copies, and Kafka stays in use. Ends with 1 if something was not moved."
+            "Copies and verifies the existing records; run it again to continue. Until --finish, Kafka stays in use"
+                    + " and other clients cannot write to the copies. Exits with 1 if anything was not moved."
         })
 public final class MigrateCommand extends ClientCommand {
     private static final String ADDRESSES = "bootstrap.servers";
@@ -43,7 +43,7 @@ public final class MigrateCommand extends ClientCommand {
     @Option(
             names = "--from-config",
             paramLabel = "FILE",
-            description = "Properties for Kafka's clients, such as security.protocol and sasl.jaas.config.")
+            description = "Kafka client properties, such as security.protocol and sasl.jaas.config.")
     private Optional<Path> fromConfig = Optional.empty();
 
     @Option(
@@ -61,33 +61,33 @@ public final class MigrateCommand extends ClientCommand {
     @Option(
             names = "--skip-group",
             paramLabel = "PATTERN",
-            description = "Leave groups behind whose whole name matches this, and open their topics without them; may"
+            description = "Do not move groups whose whole name matches this, but still open their topics; may"
                     + " be repeated.")
     private List<Pattern> skippedGroups = List.of();
 
     @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
-            description = "How many brokers hold each partition; default 3, or as many as there are.")
+            description = "Replicas of each partition; default 3, or the number of brokers if lower.")
     private Optional<Integer> replicationFactor = Optional.empty();
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
-            description = "A config for the new topics, beside those that they had, such as durability=page-cache;"
-                    + " may be repeated.")
+            description =
+                    "An additional config for the new topics, such as durability=page-cache;" + " may be repeated.")
     private Map<String, String> configs = new TreeMap<>();
 
     @Option(
             names = "--dry-run",
-            description = "Show what would be copied, what would differ and what cannot be moved, and end.")
+            description = "Only show what would be copied, what would differ and what cannot be moved.")
     private boolean dryRun;
 
     @Option(
             names = "--finish",
             description =
-                    "The last run, once nobody uses the topics in Kafka any more: takes over the offsets of groups,"
-                            + " and opens the topics to writers.")
+                    "The final run, after all clients have stopped using the topics in Kafka. Copies group offsets"
+                            + " and opens the topics to producers.")
     private boolean finish;
 
     @Option(names = "--no-compare", description = "Do not read the copies back to compare them with the originals.")
@@ -134,7 +134,7 @@ public final class MigrateCommand extends ClientCommand {
                 file.load(new StringReader(text(fromConfig.get())));
             } catch (IllegalArgumentException malformedEscape) {
                 throw new CommandFailed(fromConfig.get()
-                        + " has a backslash before a u that begins no Unicode escape: write two backslashes");
+                        + " has a malformed Unicode escape: write a backslash before a u as two backslashes");
             }
             file.stringPropertyNames().forEach(name -> properties.put(name, file.getProperty(name)));
         }
@@ -182,7 +182,7 @@ public final class MigrateCommand extends ClientCommand {
             if (topic.copy() instanceof TopicPlan.Copy.Missing
                     && !topic.topic().leftOut().isEmpty()) {
                 streams()
-                        .report(topic.name() + ": configs that Weirlog does not have: "
+                        .report(topic.name() + ": configs that Weirlog does not support: "
                                 + String.join(", ", topic.topic().leftOut()));
             }
         }

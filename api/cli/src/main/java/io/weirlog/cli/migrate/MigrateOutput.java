@@ -9,10 +9,11 @@ import java.util.List;
 
 /// The tables and the JSON of `weirlog migrate`.
 final class MigrateOutput {
-    private static final String AGAIN = "Next: run the same command again to copy what is written meanwhile. To move"
-            + " over, stop the programs that use these topics in Kafka, and run it with --finish.";
+    private static final String AGAIN =
+            "Next: run the same command again to copy new records. To switch over, stop the programs that use these"
+                    + " topics in Kafka, and run it with --finish.";
     private static final String MOVED = "Next: give your programs the address of Weirlog's kafka.port as"
-            + " bootstrap.servers, and start them. Groups go on where they were.";
+            + " bootstrap.servers, and start them. Groups resume at their committed offsets.";
     private static final String NEVER =
             "Not moved: users, ACLs, quotas, broker configs, share groups, and the state of producers.";
 

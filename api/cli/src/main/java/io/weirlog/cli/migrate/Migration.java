@@ -43,7 +43,7 @@ public final class Migration {
     }
 
     static MigrationFailed stopped() {
-        return new MigrationFailed("interrupted: the next run goes on from here");
+        return new MigrationFailed("interrupted: the next run resumes here");
     }
 
     /// Looks at both clusters. The topics come in the order of their names.
@@ -170,10 +170,11 @@ public final class Migration {
             var range = now.getValue();
             if (range.stableEnd() < range.end()) {
                 throw new MigrationFailed("partition " + now.getKey() + " has an open transaction in Kafka at offset "
-                        + range.stableEnd() + ": end it, and finish again");
+                        + range.stableEnd() + ": end it, and run --finish again");
             }
             if (range.end() != topic.end(now.getKey())) {
-                throw new MigrationFailed("somebody still writes to it in Kafka: stop its producers, and finish again");
+                throw new MigrationFailed(
+                        "it is still being written to in Kafka: stop its producers, and run --finish again");
             }
         }
         return ranges;

@@ -97,8 +97,8 @@ final class PartitionCheck {
                     : !Arrays.equals(original.key(), copy.key())
                             ? "key"
                             : !Arrays.equals(original.value(), copy.value()) ? "value" : "headers";
-            throw new MigrationFailed(
-                    "the copy of the record at offset " + copy.offset() + " of " + partition + " has another " + what);
+            throw new MigrationFailed("the copy of the record at offset " + copy.offset() + " of " + partition
+                    + " has a different " + what);
         }
     }
 

@@ -67,8 +67,8 @@ final class PartitionCopy {
                 if (copy.position() > position) {
                     heardNanos = System.nanoTime();
                 } else if (System.nanoTime() - heardNanos > PATIENCE_NANOS) {
-                    throw new MigrationFailed("nothing more of " + partition + " came from Kafka at offset " + position
-                            + ", and it should go up to " + range.stableEnd());
+                    throw new MigrationFailed("no more records of " + partition + " arrived from Kafka at offset "
+                            + position + ", but it should end at " + range.stableEnd());
                 }
             }
             copy.flush();
@@ -80,7 +80,7 @@ final class PartitionCopy {
             throws MigrationFailed {
         if (range.end() < copy.end()) {
             throw new MigrationFailed(partition + " ends at " + range.end() + " in Kafka, and its copy at " + copy.end()
-                    + ": was it deleted and made again? Then delete the copy, and begin anew");
+                    + ": if it was deleted and recreated, delete the copy and start again");
         }
     }
 

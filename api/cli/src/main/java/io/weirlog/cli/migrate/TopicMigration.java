@@ -36,7 +36,8 @@ final class TopicMigration {
             case TopicPlan.Copy.Open(var moved) when moved -> open = true;
             case TopicPlan.Copy.Open _ ->
                 problem = Optional.of(
-                        "Weirlog has a topic of that name, which is no copy: it is left alone. Delete it there, or leave it out with --topic");
+                        "Weirlog has a topic of that name, which is not a copy and is left unchanged. Delete it, or"
+                                + " exclude it with --topic");
             case TopicPlan.Copy.Unknown(var why) -> problem = Optional.of(why);
         }
     }

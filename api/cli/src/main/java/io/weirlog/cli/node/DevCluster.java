@@ -44,7 +44,7 @@ public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
         try {
             if (!Files.exists(file)) {
                 if (Files.exists(folder.resolve("node.properties"))) {
-                    throw new NodeStartException("data folder " + folder
+                    throw new NodeStartException("data directory " + folder
                             + " holds a cluster of 1 node: run it without --nodes, or give another --data-dir");
                 }
                 var cluster = new DevCluster(folder, UUID.randomUUID().toString(), choose(nodes, clientPort));
@@ -53,7 +53,7 @@ public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
             }
             var cluster = load(folder, file);
             if (cluster.ports.size() != nodes) {
-                throw new NodeStartException("data folder " + folder + " holds a cluster of " + cluster.ports.size()
+                throw new NodeStartException("data directory " + folder + " holds a cluster of " + cluster.ports.size()
                         + " nodes: give --nodes " + cluster.ports.size() + ", or another --data-dir");
             }
             return cluster;

@@ -19,7 +19,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "dev", description = "Run a whole cluster in one process, for this machine only, until Ctrl-C.")
+@Command(name = "dev", description = "Run a local development cluster in one process, until Ctrl-C.")
 public final class DevCommand extends NodeCommand {
     /// One node talks to nobody, so its other ports must not get in the way of anything.
     private static final Map<String, String> DEFAULTS = Map.of(
@@ -37,7 +37,7 @@ public final class DevCommand extends NodeCommand {
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes: 1, 3 or 5; default 1.")
     private int nodes = 1;
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "Where the data are; default ./weirlog-data.")
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "The data directory; default ./weirlog-data.")
     private Optional<String> dataDir = Optional.empty();
 
     @Option(
@@ -51,9 +51,8 @@ public final class DevCommand extends NodeCommand {
             paramLabel = "PORT",
             arity = "0..1",
             fallbackValue = "9092",
-            description =
-                    "Serve Kafka's clients too, at this port; default 9092, 0 for any free one. Further nodes take"
-                            + " the next free ports. Topics that these clients look for are created.")
+            description = "Also serve Kafka clients, on this port; default 9092, 0 for any free one. Further nodes take"
+                    + " the next free ports. Topics that these clients request are created automatically.")
     private Optional<String> kafka = Optional.empty();
 
     @Override

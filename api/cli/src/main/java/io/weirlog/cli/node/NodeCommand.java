@@ -88,7 +88,7 @@ abstract class NodeCommand extends BaseCommand {
             streams().out().flush();
             // Nothing else ends this wait: it is what the command is for.
             var cause = nodes.failure().join();
-            throw new CommandFailed("the node cannot go on: " + ErrorLines.describe(cause), cause);
+            throw new CommandFailed("the node has failed: " + ErrorLines.describe(cause), cause);
         }
     }
 

@@ -20,16 +20,16 @@ final class NodeOptions {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:WEIRLOG_CONFIG}",
-            description = "The configuration; default WEIRLOG_CONFIG, or weirlog.yaml where there is one.")
+            description = "The configuration file; default WEIRLOG_CONFIG, or weirlog.yaml if it exists.")
     private Optional<Path> file = Optional.empty();
 
     @Option(
             names = {"-c", "--set"},
             paramLabel = "KEY=VALUE",
-            description = "A key of the configuration; wins over WEIRLOG_... variables and the file. May be repeated.")
+            description = "Set a configuration key; overrides WEIRLOG_... variables and the file. May be repeated.")
     private List<String> settings = new ArrayList<>();
 
-    @Option(names = "--print-config", description = "Show every key, its value and where that came from, and end.")
+    @Option(names = "--print-config", description = "Print every key with its value and source, and exit.")
     private boolean printConfig;
 
     boolean printConfig() {

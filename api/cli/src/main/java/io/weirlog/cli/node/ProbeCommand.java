@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
 /// For those who watch over a container or a service and have no HTTP client there.
 @Command(
         name = "probe",
-        description = "Ask the node on this machine whether it is ready, at its http.port.",
-        exitCodeList = {"0:it is", "1:it is not, or does not answer", "2:called wrongly"})
+        description = "Check on its http.port whether the local node is ready.",
+        exitCodeList = {"0:ready", "1:not ready, or no answer", "2:invalid usage"})
 public final class ProbeCommand extends BaseCommand {
     private static final int ANSWER_BYTES_MAX = 4 * 1024;
     private static final String LOOPBACK = "127.0.0.1";
@@ -35,19 +35,19 @@ public final class ProbeCommand extends BaseCommand {
     @Option(
             names = "--http-port",
             paramLabel = "PORT",
-            description = "The node's http.port, on 127.0.0.1; default what its configuration says, or 7180.")
+            description = "The node's http.port, on 127.0.0.1; default: from its configuration, or 7180.")
     private @Nullable Integer port;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:WEIRLOG_CONFIG}",
-            description =
-                    "The node's configuration; default WEIRLOG_CONFIG, or weirlog.yaml here or in /etc/weirlog. Variables"
-                            + " such as WEIRLOG_HTTP_PORT win over it.")
+            description = "The node's configuration; default WEIRLOG_CONFIG, or weirlog.yaml here or in /etc/weirlog."
+                    + " Variables"
+                    + " such as WEIRLOG_HTTP_PORT override it.")
     private Optional<Path> file = Optional.empty();
 
-    @Option(names = "--alive", description = "Ask only whether it is alive; it may still be starting then.")
+    @Option(names = "--alive", description = "Check only that the node is alive; it may still be starting.")
     private boolean alive;
 
     @Option(names = "--timeout", paramLabel = "TIME", description = "How long to wait; default 2s.")
@@ -84,7 +84,7 @@ public final class ProbeCommand extends BaseCommand {
         var sources = new ConfigSources(known, System.getenv(), List.of(), Map.of());
         var host = NodeConfigLoader.valueOf(sources, ConfigKeys.CLIENT_HOST);
         var httpPort = NodeConfigLoader.valueOf(sources, ConfigKeys.HTTP_PORT)
-                .orElseThrow(() -> new CommandFailed("http.port is off: the node cannot be asked"));
+                .orElseThrow(() -> new CommandFailed("http.port is off: the node cannot be probed"));
         if (EVERY_ADDRESS.contains(host)) {
             return LOOPBACK + ":" + httpPort;
         }

@@ -90,10 +90,10 @@ final class Quickstart {
         }
         var ends = ends(admin);
         if (plan.partitions().isPresent() && ends.size() != wanted) {
-            throw new CommandFailed("topic " + plan.topic() + " is there already, with "
+            throw new CommandFailed("topic " + plan.topic() + " already exists, with "
                     + Quantities.count(ends.size(), "partition") + "; name another with --topic");
         }
-        say("topic", plan.topic() + ", which was there, with " + Quantities.count(ends.size(), "partition"));
+        say("topic", plan.topic() + ", which already existed, with " + Quantities.count(ends.size(), "partition"));
         return ends;
     }
 
@@ -157,10 +157,12 @@ final class Quickstart {
         } else {
             say(
                     "compared",
-                    Quantities.count(check.different(), "record") + " with other bytes than were written, "
+                    Quantities.count(check.different(), "record") + " with different bytes, "
                             + Quantities.number(check.disordered()) + " out of order");
             if (changed) {
-                say("beware", plan.input().file() + " was changed meanwhile: run it again with a file at rest");
+                say(
+                        "warning",
+                        plan.input().file() + " changed during the run: try again with a file that does not change");
             }
         }
         streams.out()

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "quickstart",
-        description = "Write a file to a cluster of one node, read it back and compare, to see that everything works.")
+        description = "Check the installation: write a file to a single-node cluster, read it back and compare.")
 public final class QuickstartCommand extends BaseCommand {
     private static final String TEXT_BY_DEFAULT = "quickstart.txt";
 
@@ -28,7 +28,7 @@ public final class QuickstartCommand extends BaseCommand {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Where the node keeps its data. Default: a temporary folder, removed at the end.")
+            description = "The node's data directory. Default: a temporary directory, removed at the end.")
     private Optional<Path> dataDir = Optional.empty();
 
     @Option(names = "--topic", paramLabel = "NAME", description = "The topic to write to; default quickstart.")

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-@Command(name = "server", description = "Run a node of a cluster until the process is ended.")
+@Command(name = "server", description = "Run a node of a cluster until the process is stopped.")
 public final class ServerCommand extends NodeCommand {
     @Override
     public Integer call() throws NodeStartException, CommandFailed {
@@ -22,12 +22,12 @@ public final class ServerCommand extends NodeCommand {
         var server = new CommandLine(new ServerCommand());
         server.getCommandSpec()
                 .usageMessage()
-                .footerHeading("%nKeys of the configuration (data.dir is WEIRLOG_DATA_DIR in the environment):%n")
+                .footerHeading("%nConfiguration keys (data.dir is WEIRLOG_DATA_DIR in the environment):%n")
                 .footer(Stream.concat(
                                 ConfigKeys.ALL.stream().map(ServerCommand::describe),
                                 Stream.of("  " + ConfigKeys.TOPIC_DEFAULTS_PREFIX
-                                        + "CONFIG%n      What topics have that are"
-                                        + " created without this config, such as " + ConfigKeys.TOPIC_DEFAULTS_PREFIX
+                                        + "CONFIG%n      The default of a topic config for new topics, such as "
+                                        + ConfigKeys.TOPIC_DEFAULTS_PREFIX
                                         + "retention.ms."))
                         .toArray(String[]::new));
         return server;

@@ -33,13 +33,13 @@ public final class ConsumeCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest|OFFSET|TIME",
-            description = "Where to begin; default earliest. A time is as in 2026-01-31T12:00:00Z.")
+            description = "Where to start; default earliest. A time looks like 2026-01-31T12:00:00Z.")
     private StartAt from = StartAt.earliest();
 
     @Option(
             names = "--last",
             paramLabel = "N",
-            description = "Begins N records before the end of each partition, in place of --from.")
+            description = "Start N records before the end of each partition, in place of --from.")
     private Optional<Long> last = Optional.empty();
 
     @Option(names = "--max-records", paramLabel = "N", description = "How many records to print at most.")
@@ -48,15 +48,15 @@ public final class ConsumeCommand extends ClientCommand {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "Ends once it has everything and so long nothing more came; default 5s.")
+            description = "Exit when all partitions are read and no record arrives for this long; default 5s.")
     private Duration timeout = Duration.ofSeconds(5);
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Never ends by itself.")
+            description = "Keep waiting for new records.")
     private boolean follow;
 
-    @Option(names = "--partition", paramLabel = "N", description = "The one partition to read; default: all.")
+    @Option(names = "--partition", paramLabel = "N", description = "Read only this partition; default: all.")
     private Optional<Integer> partition = Optional.empty();
 
     @Option(
@@ -64,7 +64,7 @@ public final class ConsumeCommand extends ClientCommand {
             paramLabel = "FIELD,...",
             split = ",",
             defaultValue = "value",
-            description = "What to print of a record, with tabs between: ${COMPLETION-CANDIDATES}; default value.")
+            description = "The fields to print, separated by tabs: ${COMPLETION-CANDIDATES}; default value.")
     private List<RecordPrinter.Field> fields = List.of();
 
     @Option(
@@ -72,8 +72,8 @@ public final class ConsumeCommand extends ClientCommand {
             paramLabel = "text|hex|csv",
             defaultValue = "text",
             description = {
-                "How keys, values and headers look: as they are, in hexadecimal, or as CSV with a heading; default text."
-                        + " A terminal gets no control characters."
+                "How to print keys, values and headers: unchanged, in hexadecimal, or as CSV with a header row;"
+                        + " default text. Control characters are escaped on a terminal."
             })
     private RecordPrinter.BytesForm form = RecordPrinter.BytesForm.TEXT;
 
@@ -81,19 +81,19 @@ public final class ConsumeCommand extends ClientCommand {
             names = "--null",
             paramLabel = "TEXT",
             defaultValue = "",
-            description = "With --format text or hex: what a record without a key or value has there; default nothing.")
+            description = "With --format text or hex: the text to print for a null key or value; default empty.")
     private String missing = "";
 
     @Option(
             names = "--rack",
             paramLabel = "RACK",
-            description = "Where you are: read from a follower in this broker.rack where one is in sync.")
+            description = "The client's rack: read from an in-sync follower with this broker.rack, if there is one.")
     private String rack = "";
 
     @Option(
             names = "--isolation",
             paramLabel = "LEVEL",
-            description = "read_committed leaves out aborted transactions and stops at the first open one; default"
+            description = "read_committed skips aborted transactions and stops at the first open one; default"
                     + " read_uncommitted, all records.")
     private Isolation isolation = Isolation.READ_UNCOMMITTED;
 
@@ -138,12 +138,12 @@ public final class ConsumeCommand extends ClientCommand {
         require(!topics.isEmpty() || group.hasPattern(), "name a topic to read");
         require(partition.isEmpty() || topics.size() == 1, "--partition needs one topic");
         require(last.orElse(0L) >= 0, "--last must not be negative");
-        require(last.isEmpty() || group.name().isEmpty(), "--last is not for groups: see weirlog group seek");
+        require(last.isEmpty() || group.name().isEmpty(), "--last cannot be used with --group: see weirlog group seek");
         require(maxRecords.orElse(0L) >= 0, "--max-records must not be negative");
         if (group.name().isPresent()) {
             require(
                     partition.isEmpty() && !(from instanceof StartAt.AtOffset),
-                    "--partition and --from with an offset are not for groups: see weirlog group seek");
+                    "--partition and --from with an offset cannot be used with --group: see weirlog group seek");
         } else {
             require(!group.isChosen(), "--topic-pattern, --instance-id, --assignor and --no-commit need a --group");
         }

@@ -125,7 +125,7 @@ final class CsvRecords {
         unknown(columns).forEach(column -> unused.add("'" + column + "'"));
         return unused.isEmpty()
                 ? Optional.empty()
-                : Optional.of("these columns are left out: " + String.join(", ", unused)
+                : Optional.of("these columns are ignored: " + String.join(", ", unused)
                         + "; a record is made of key, value, timestamp and partition");
     }
 
@@ -146,8 +146,8 @@ final class CsvRecords {
     ProducerRecord record(String topic, byte[] row, boolean keepPartition) {
         var fields = fields(row, separator);
         if (fields.size() != columns.size()) {
-            throw new IllegalArgumentException("has " + Quantities.count(fields.size(), "column") + ", the heading "
-                    + Quantities.number(columns.size()));
+            throw new IllegalArgumentException("has " + Quantities.count(fields.size(), "column")
+                    + ", but the header has " + Quantities.number(columns.size()));
         }
         // Data frames put row numbers first, without a name. Elsewhere such a field may be the rest of an unquoted one.
         for (int i = 1; i < columns.size(); i++) {

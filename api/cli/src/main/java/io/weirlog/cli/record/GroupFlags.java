@@ -12,30 +12,31 @@ final class GroupFlags {
     @Option(
             names = {"-g", "--group"},
             paramLabel = "GROUP",
-            description = "Reads a share of the topics, together with whoever else is in this group, from where the"
-                    + " group is; what was printed is committed. --from says where a new group begins.")
+            description =
+                    "Consume as a member of this group, from its committed offsets, and commit the printed records."
+                            + " --from applies where the group has no offset.")
     private Optional<String> group = Optional.empty();
 
     @Option(
             names = "--topic-pattern",
             paramLabel = "REGEX",
-            description = "With --group: reads all topics whose whole name matches.")
+            description = "With --group: read all topics whose whole name matches.")
     private String topicPattern = "";
 
     @Option(
             names = "--instance-id",
             paramLabel = "ID",
-            description = "With --group: keeps the partitions for this name until it is back.")
+            description = "With --group: the id of a static member, which keeps its partitions over a restart.")
     private String instanceId = "";
 
     @Option(
             names = "--assignor",
             paramLabel = "sticky|uniform|range",
-            description = "With --group: how to divide the partitions among its members, if most of them ask for that;"
+            description = "With --group: the preferred assignor; the group uses the one that most members prefer;"
                     + " default sticky.")
     private Optional<Assignor> assignor = Optional.empty();
 
-    @Option(names = "--no-commit", description = "With --group: commits nothing that was printed.")
+    @Option(names = "--no-commit", description = "With --group: do not commit offsets.")
     private boolean noCommit;
 
     Optional<String> name() {

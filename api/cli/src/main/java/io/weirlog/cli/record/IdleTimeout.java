@@ -44,9 +44,10 @@ final class IdleTimeout {
                 .toList();
         return unread.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Quantities.count(unread.size(), "partition") + " may have more, but nothing came from "
-                        + unread.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
-                        + (unread.size() > NAMED_MAX ? ", ..." : ""));
+                : Optional.of(
+                        Quantities.count(unread.size(), "partition") + " may have more records, but none arrived from "
+                                + unread.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                                + (unread.size() > NAMED_MAX ? ", ..." : ""));
     }
 
     /// @param atEnd whether everything that is there was read

@@ -80,12 +80,12 @@ final class JsonRecords {
     static ProducerRecord parse(String topic, byte[] line, boolean keepPartition) {
         var element = element(line);
         if (!element.isJsonObject()) {
-            throw new IllegalArgumentException("is no JSON object: each line has to be one");
+            throw new IllegalArgumentException("is not a JSON object: each line must be one");
         }
         var json = element.getAsJsonObject();
         for (var name : json.keySet()) {
             if (!FIELDS.contains(name)) {
-                throw new IllegalArgumentException("has a field '" + name + "' that records do not have");
+                throw new IllegalArgumentException("has the unknown field '" + name + "'");
             }
         }
         var record = ProducerRecord.of(topic, bytes(json, "key"), bytes(json, "value"));
@@ -111,30 +111,30 @@ final class JsonRecords {
         var text = CharBuffer.allocate(line.length);
         var bytes = ByteBuffer.wrap(line);
         if (StandardCharsets.UTF_8.newDecoder().decode(bytes, text, true).isError()) {
-            throw new IllegalArgumentException("has bytes that are no UTF-8 at column " + (bytes.position() + 1)
-                    + ": bytes of another encoding go under value_base64 or key_base64");
+            throw new IllegalArgumentException("has invalid UTF-8 at column " + (bytes.position() + 1)
+                    + ": put other encodings in value_base64 or key_base64");
         }
         try {
             return JsonParser.parseString(text.flip().toString());
         } catch (JsonParseException malformed) {
             var column = COLUMN.matcher(String.valueOf(malformed.getMessage()));
             throw new IllegalArgumentException(
-                    "is no valid JSON" + (column.find() ? " at column " + column.group(1) : "")
-                            + (text.toString().strip().length() == 1 ? ": each line has to be a whole object" : ""),
+                    "is not valid JSON" + (column.find() ? " at column " + column.group(1) : "")
+                            + (text.toString().strip().length() == 1 ? ": each line must be a complete object" : ""),
                     malformed);
         }
     }
 
     private static JsonArray array(JsonElement element) {
         if (!element.isJsonArray()) {
-            throw new IllegalArgumentException("has headers that are no list");
+            throw new IllegalArgumentException("has headers that are not an array");
         }
         return element.getAsJsonArray();
     }
 
     private static JsonObject object(JsonElement element) {
         if (!element.isJsonObject()) {
-            throw new IllegalArgumentException("has a header that is no object");
+            throw new IllegalArgumentException("has a header that is not an object");
         }
         return element.getAsJsonObject();
     }
@@ -158,14 +158,14 @@ final class JsonRecords {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException malformed) {
-            throw new IllegalArgumentException("has no base64 under '" + name + "'", malformed);
+            throw new IllegalArgumentException("has invalid base64 in '" + name + "'", malformed);
         }
     }
 
     private static String text(JsonObject json, String name) {
         var element = json.get(name);
         if (element == null || !element.isJsonPrimitive()) {
-            throw new IllegalArgumentException("has no text under '" + name + "'");
+            throw new IllegalArgumentException("has no string in '" + name + "'");
         }
         return element.getAsString();
     }

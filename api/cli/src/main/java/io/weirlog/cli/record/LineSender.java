@@ -56,7 +56,7 @@ final class LineSender {
             send(lines, callbacks);
         } catch (CommandFailed | IOException mistake) {
             producer.close();
-            throw new CommandFailed(ErrorLines.describe(mistake) + "; of the lines before it " + tally.sums());
+            throw new CommandFailed(ErrorLines.describe(mistake) + "; earlier lines: " + tally.sums());
         }
         producer.close(); // Waits for what is on its way.
         return lines.bytes();

@@ -37,13 +37,13 @@ public final class ProduceCommand extends ClientCommand {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Where the lines are; default -, standard input.")
+            description = "The input file; default -, standard input.")
     private String file = "-";
 
     @Option(
             names = "--partition",
             paramLabel = "N",
-            description = "The one partition to write to; default: by key, or any.")
+            description = "Write only to this partition; default: by key, or any.")
     private Optional<Integer> partition = Optional.empty();
 
     @Option(

@@ -11,7 +11,7 @@ public final class ProducerFlags {
     @Option(
             names = "--acks",
             paramLabel = "none|leader|all",
-            description = "When a record counts as written; default all.")
+            description = "Which replicas must acknowledge a record; default all.")
     private Acks acks = Acks.ALL;
 
     @Option(
@@ -23,13 +23,13 @@ public final class ProducerFlags {
     @Option(
             names = "--linger",
             paramLabel = "DURATION",
-            description = "How long a record may wait for others; default 5ms.")
+            description = "How long a record may wait for its batch to fill; default 5ms.")
     private Duration linger = Duration.ofMillis(5);
 
     @Option(
             names = "--delivery-timeout",
             paramLabel = "DURATION",
-            description = "How long a record is tried for; default 2m.")
+            description = "How long to retry a record; default 2m.")
     private Duration deliveryTimeout = Duration.ofMinutes(2);
 
     @Option(
@@ -37,7 +37,7 @@ public final class ProducerFlags {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Whether a record is sent again where it may be written already, which brokers then notice;"
+            description = "Retry records that may already be written, and let brokers discard the duplicates;"
                     + " default true.")
     private boolean idempotent = true;
 

@@ -41,7 +41,7 @@ final class RecordFlags {
         @Option(
                 names = "--key-separator",
                 paramLabel = "TEXT",
-                description = "What stands between key and value of a line; default: no keys.")
+                description = "The separator between key and value in a line; default: no keys.")
         private Optional<String> separator = Optional.empty();
 
         @Option(names = "--key", paramLabel = "KEY", description = "The key of all records.")
@@ -53,9 +53,11 @@ final class RecordFlags {
             paramLabel = "text|hex|json|csv",
             defaultValue = "text",
             description = {
-                "What a line is: the value as it is (text) or in hexadecimal, with --key-separator the key before it;"
-                        + " a JSON object as `consume -o json` prints it, or a row of CSV below a heading such as"
-                        + " key,value, of both of which topic, partition and offset do not count; default text."
+                "The input format; default text.",
+                "text, hex: each line is a value, or a key and a value with --key-separator.",
+                "json: each line is an object as `consume -o json` prints it.",
+                "csv: rows below a header such as key,value.",
+                "The topic, partition and offset in JSON and CSV are ignored."
             })
     private Form form = Form.TEXT;
 
@@ -66,24 +68,23 @@ final class RecordFlags {
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
             converter = HeaderConverter.class,
-            description = "A header of all records; may be given several times.")
+            description = "A header of all records; may be repeated.")
     private List<RecordHeader> headers = List.of();
 
     @Option(
             names = "--keep-partitions",
-            description = "With --format json or csv: writes each record to the partition that it names.")
+            description = "With --format json or csv: write each record to the partition that it names.")
     private boolean keepPartitions;
 
     @Option(
             names = "--null",
             paramLabel = "TEXT",
-            description = "With --format text or hex: a key or value that is this text is none; default: none is.")
+            description = "With --format text or hex: treat a key or value that equals this text as null.")
     private Optional<String> missing = Optional.empty();
 
     @Option(
             names = "--crlf",
-            description = "Lines end as on Windows: the carriage return is not part of the value, nor is a byte order"
-                    + " mark at the beginning.")
+            description = "The input has Windows line endings: remove carriage returns and a leading byte order mark.")
     private boolean crlf;
 
     Optional<String> missing() {

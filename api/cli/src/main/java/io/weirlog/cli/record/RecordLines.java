@@ -70,8 +70,9 @@ final class RecordLines {
         if (isBlank(line)) {
             if (!toldOfBareRows && rows.filter(CsvRecords::hasOneColumn).isPresent()) {
                 toldOfBareRows = true;
-                notes.accept("line " + number + " is empty: such lines are left out. A record without a value needs its"
-                        + " key beside it (--print key,value), or --format json");
+                notes.accept("line " + number
+                        + " is empty: such lines are skipped. For a record without a value, add a key column"
+                        + " (--print key,value) or use --format json");
             }
             return false;
         }
@@ -91,7 +92,7 @@ final class RecordLines {
         }
         if (!toldOfBareRows) {
             toldOfBareRows = true;
-            notes.accept("line " + number + " has nothing in any column: such lines are left out");
+            notes.accept("line " + number + " has nothing in any column: such lines are skipped");
         }
         return false;
     }
@@ -108,7 +109,8 @@ final class RecordLines {
         }
         if (flags.form() == RecordFlags.Form.CSV && !toldOfEncoding && !isUtf8(line)) {
             toldOfEncoding = true;
-            notes.accept("line " + number + " is no UTF-8, and its bytes are kept: if it is text, convert it before, as"
+            notes.accept("line " + number
+                    + " is not UTF-8, and is sent unchanged: if it is text, convert it first, for example"
                     + " with iconv -f WINDOWS-1252 -t UTF-8");
         }
         boolean marked = number == 1 && startsWith(line, BYTE_ORDER_MARK);
@@ -120,7 +122,7 @@ final class RecordLines {
     /// As some editors, and PowerShell's `>`, write it: it would be cut at bytes that are halves of characters.
     private void checkEncoding(byte[] line) throws CommandFailed {
         if (startsWith(line, UTF_16_LE) || startsWith(line, UTF_16_BE)) {
-            var problem = "the input is UTF-16: convert it before, as with iconv -f UTF-16 -t UTF-8";
+            var problem = "the input is UTF-16: convert it first, for example with iconv -f UTF-16 -t UTF-8";
             if (!isPlainText() || flags.crlf()) {
                 throw new CommandFailed(problem);
             }
@@ -156,10 +158,10 @@ final class RecordLines {
             return Optional.empty();
         }
         if (startsWith(line, BYTE_ORDER_MARK)) {
-            return Optional.of("the input begins with a byte order mark, which is kept; --crlf takes it away");
+            return Optional.of("the input begins with a byte order mark, which is kept; --crlf removes it");
         }
         return endsWithReturn(line)
-                ? Optional.of("the lines end in a carriage return, which is kept; --crlf takes it away")
+                ? Optional.of("the lines end in a carriage return, which is kept; --crlf removes it")
                 : Optional.empty();
     }
 

@@ -78,9 +78,7 @@ public final class SendTally implements SendCallback {
                 + failedByReason.entrySet().stream()
                         .map(entry -> Quantities.number(entry.getValue()) + " " + entry.getKey())
                         .collect(Collectors.joining(", "))
-                + (failedUnknown == 0
-                        ? ""
-                        : "; " + Quantities.number(failedUnknown) + " may be in the log all the same")
+                + (failedUnknown == 0 ? "" : "; " + Quantities.number(failedUnknown) + " may still be in the log")
                 + "), " + Quantities.number(acknowledged) + " acknowledged; the first failure: " + first);
     }
 

@@ -22,7 +22,7 @@ public final class BootstrapOption {
             paramLabel = "HOST:PORT,...",
             defaultValue = "${env:WEIRLOG_BOOTSTRAP_SERVER:-127.0.0.1:7171}",
             description = {
-                "Brokers to ask first; one that runs is enough.",
+                "Brokers to contact first; one reachable broker is enough.",
                 "Default: WEIRLOG_BOOTSTRAP_SERVER, or 127.0.0.1:7171."
             })
     private String addresses = "";
@@ -31,24 +31,21 @@ public final class BootstrapOption {
             names = "--tls-ca",
             paramLabel = "FILE",
             defaultValue = "${env:WEIRLOG_TLS_CA}",
-            description = {
-                "Speak TLS, and trust brokers whose certificates these authorities (PEM) have signed.",
-                "Default: WEIRLOG_TLS_CA."
-            })
+            description = {"Use TLS, and verify brokers with these CA certificates (PEM).", "Default: WEIRLOG_TLS_CA."})
     private Optional<Path> tlsAuthorities = Optional.empty();
 
     @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
             defaultValue = "${env:WEIRLOG_TLS_CERTIFICATE}",
-            description = "A certificate (PEM) to show to brokers that ask for one; default WEIRLOG_TLS_CERTIFICATE.")
+            description = "The client certificate (PEM), for mutual TLS; default WEIRLOG_TLS_CERTIFICATE.")
     private Optional<Path> tlsCertificate = Optional.empty();
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
             defaultValue = "${env:WEIRLOG_TLS_KEY}",
-            description = "Its private key (PEM); default WEIRLOG_TLS_KEY.")
+            description = "The private key of the client certificate (PEM); default WEIRLOG_TLS_KEY.")
     private Optional<Path> tlsKey = Optional.empty();
 
     @Mixin
@@ -73,11 +70,11 @@ public final class BootstrapOption {
 
     private Optional<TlsOptions> tls() {
         if (tlsCertificate.isPresent() != tlsKey.isPresent()) {
-            throw new IllegalArgumentException("--tls-certificate and --tls-key go together: give both");
+            throw new IllegalArgumentException("--tls-certificate and --tls-key must be used together");
         }
         if (tlsAuthorities.isEmpty()) {
             if (tlsCertificate.isPresent()) {
-                throw new IllegalArgumentException("--tls-certificate needs --tls-ca: whom to show it to?");
+                throw new IllegalArgumentException("--tls-certificate needs --tls-ca");
             }
             return Optional.empty();
         }

@@ -10,7 +10,7 @@ public final class Confirmation {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask.")
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
     public boolean isGiven() {
@@ -26,7 +26,7 @@ public final class Confirmation {
     }
 
     public static CommandFailed declined(String done) {
-        return new CommandFailed("nothing was " + done + ": say yes, or give --yes");
+        return new CommandFailed("nothing was " + done + ": answer yes, or use --yes");
     }
 
     /// Whether the answer is yes; no answer is none.

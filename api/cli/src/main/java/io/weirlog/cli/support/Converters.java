@@ -22,7 +22,7 @@ public final class Converters {
     /// @throws IllegalArgumentException if no node can have this id
     public static BrokerId brokerId(int id) {
         if (id < 0) {
-            throw new IllegalArgumentException(id + " is no node.id: they begin at 0");
+            throw new IllegalArgumentException(id + " is not a valid node.id: ids start at 0");
         }
         return new BrokerId(id);
     }
@@ -57,7 +57,7 @@ public final class Converters {
             return Units.parseTime(text);
         } catch (DateTimeException malformed) {
             throw new IllegalArgumentException(
-                    "has the timestamp '" + text + "', which is no time such as 2026-01-31T12:00:00Z", malformed);
+                    "has the timestamp '" + text + "', which is not a time such as 2026-01-31T12:00:00Z", malformed);
         }
     }
 
@@ -68,7 +68,7 @@ public final class Converters {
         try {
             return new BigDecimal(text.strip()).intValueExact();
         } catch (ArithmeticException | NumberFormatException malformed) {
-            throw new IllegalArgumentException("has the partition '" + text + "', which is no whole number", malformed);
+            throw new IllegalArgumentException("has the partition '" + text + "', which is not an integer", malformed);
         }
     }
 

@@ -84,7 +84,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
             case java.io.IOException io -> message.orElse(io.getClass().getSimpleName());
             default ->
                 "unexpected " + failure.getClass().getSimpleName()
-                        + message.map(text -> ": " + text).orElse("") + " (run it with --verbose to see where)";
+                        + message.map(text -> ": " + text).orElse("") + " (use --verbose for the stack trace)";
         };
     }
 

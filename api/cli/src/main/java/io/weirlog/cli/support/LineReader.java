@@ -1,5 +1,6 @@
 package io.weirlog.cli.support;
 
+import io.weirlog.server.config.Units;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -117,6 +118,6 @@ public final class LineReader {
     }
 
     private IOException tooLong() {
-        return new IOException("line " + (lines + 1) + " is longer than " + Quantities.bytes(lineBytesMax));
+        return new IOException("line " + (lines + 1) + " is longer than " + Units.showSize(lineBytesMax));
     }
 }

@@ -24,7 +24,7 @@ public final class LoginOption {
             paramLabel = "FILE",
             description = {
                 "A file whose first line is that password.",
-                "Default: WEIRLOG_PASSWORD_FILE, or it is asked for at the terminal."
+                "Default: WEIRLOG_PASSWORD_FILE, or a prompt on the terminal."
             })
     private Optional<Path> passwordFile = Optional.empty();
 
@@ -34,7 +34,7 @@ public final class LoginOption {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "The token itself, where nobody else can see the command; default WEIRLOG_TOKEN.")
+            description = "The token itself, which other users may see in the process list; default WEIRLOG_TOKEN.")
     private Optional<String> token = Optional.empty();
 
     /// @param environment has what is not given as an option
@@ -77,7 +77,7 @@ public final class LoginOption {
         var terminal = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no terminal to ask for the password at: give --login-password-file FILE"));
+                        "there is no terminal for the password prompt: use --login-password-file FILE"));
         var password = terminal.readPassword("Password of %s: ", ErrorLines.oneLine(of));
         return password == null ? new char[0] : password;
     }

@@ -24,7 +24,7 @@ public final class OutputOption {
             names = {"-o", "--output"},
             paramLabel = "text|json",
             defaultValue = "text",
-            description = "The form of the output; default text.")
+            description = "The output format; default text.")
     private Format format = Format.TEXT;
 
     public boolean json() {

@@ -1,5 +1,6 @@
 package io.weirlog.cli.support;
 
+import io.weirlog.server.config.Units;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -26,25 +27,13 @@ public final class Quantities {
         return value.isPresent() ? Long.toString(value.getAsLong()) : "-";
     }
 
-    /// In powers of 1024, with one digit after the point.
-    public static String bytes(long bytes) {
-        var units = new String[] {"B", "KiB", "MiB", "GiB", "TiB"};
-        double amount = bytes;
-        int unit = 0;
-        while (unit < units.length - 1 && amount >= 1024) {
-            amount /= 1024;
-            unit++;
-        }
-        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", amount, units[unit]);
-    }
-
     public static String seconds(Duration duration) {
         return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1_000.0);
     }
 
     /// `12 records, 1.5 KiB in 0.5 s (24 records/s)`; without a rate when it was too short to measure one.
     public static String work(long records, long bytes, Duration duration) {
-        var text = count(records, "record") + ", " + bytes(bytes) + " in " + seconds(duration);
+        var text = count(records, "record") + ", " + Units.showSize(bytes) + " in " + seconds(duration);
         long millis = duration.toMillis();
         return millis < 10 ? text : text + " (" + number(records * 1_000 / millis) + " records/s)";
     }

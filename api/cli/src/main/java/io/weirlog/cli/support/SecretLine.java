@@ -33,7 +33,7 @@ public final class SecretLine {
                 : 0;
         int end = line.length > start && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
         if (end == start) {
-            throw new IOException(what + " is empty: its first line counts");
+            throw new IOException(what + " is empty: only the first line is read");
         }
         try {
             var decoded = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(line, start, end - start));
@@ -41,7 +41,7 @@ public final class SecretLine {
             decoded.get(secret);
             return secret;
         } catch (CharacterCodingException e) {
-            throw new IOException(what + " is no UTF-8", e);
+            throw new IOException(what + " is not UTF-8", e);
         }
     }
 }

@@ -20,7 +20,7 @@ public final class TopicCheck {
         int partitions = topic.partitions().size();
         if (partition < 0 || partition >= partitions) {
             throw new CommandFailed("topic " + topic.name() + " has " + Quantities.count(partitions, "partition")
-                    + ", numbered from 0: " + partition + " is none of them");
+                    + ", numbered from 0: there is no partition " + partition);
         }
     }
 }

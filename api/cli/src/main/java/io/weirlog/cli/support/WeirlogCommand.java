@@ -15,11 +15,11 @@ import picocli.CommandLine.ScopeType;
         versionProvider = WeirlogCommand.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:called wrongly"})
+        exitCodeList = {"0:done", "1:failed", "2:invalid usage"})
 public final class WeirlogCommand {
     private final Streams streams;
 
-    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show where in the program an error arose.")
+    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print the stack trace of an error.")
     private boolean verbose;
 
     public WeirlogCommand(Streams streams) {

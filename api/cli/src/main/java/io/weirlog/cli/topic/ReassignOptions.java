@@ -13,13 +13,13 @@ public final class ReassignOptions {
     @Option(names = "--dry-run", description = "Only show the plan.")
     private boolean dryRun;
 
-    @Option(names = "--no-wait", description = "Start the moves and leave.")
+    @Option(names = "--no-wait", description = "Start the reassignments and exit.")
     private boolean noWait;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "How long to watch; the moves go on afterwards. Default: until they are through.")
+            description = "How long to wait; the reassignments continue afterwards. Default: until they finish.")
     private Duration timeout = Duration.ofDays(365);
 
     Confirmation confirmation() {

@@ -14,6 +14,7 @@ import io.weirlog.client.ReplicaMove;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.config.Units;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -60,7 +61,7 @@ public final class Reassigner {
             return ExitCode.SOFTWARE;
         }
         if (!options.waits()) {
-            say(Quantities.count(targets.size(), "partition") + " on the way", "started");
+            say(Quantities.count(targets.size(), "partition") + " being moved", "started");
             return refused.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
         new ReassignmentMonitor(streams, output, client, options.timeout()).watch(targets);
@@ -138,16 +139,13 @@ public final class Reassigner {
     private static String planText(List<ReplicaMove> plan, ReplicaSizes sizes) {
         var table = new TextTable("PARTITION", "FROM", "TO", "TO COPY");
         plan.forEach(move -> table.row(
-                move.partition(),
-                brokers(move.current()),
-                brokers(move.target()),
-                Quantities.bytes(bytes(move, sizes))));
+                move.partition(), brokers(move.current()), brokers(move.target()), Units.showSize(bytes(move, sizes))));
         var bytes = bytes(plan, sizes);
         var time = sizes.time(bytes)
                 .map(duration -> ", at least " + Quantities.seconds(duration) + " as throttled")
-                .orElse(", as fast as the brokers can: they have no throttle");
+                .orElse(", at full speed: the brokers have no throttle");
         return table + System.lineSeparator() + Quantities.count(plan.size(), "partition") + ", "
-                + Quantities.bytes(sum(bytes)) + " to copy" + time;
+                + Units.showSize(sum(bytes)) + " to copy" + time;
     }
 
     private static JsonObject planJson(List<ReplicaMove> plan, ReplicaSizes sizes) {
@@ -176,7 +174,7 @@ public final class Reassigner {
                 move.partition(),
                 brokers(move.adding()),
                 brokers(move.removing()),
-                Quantities.bytes(sizes.missingBytes(move.partition(), move.adding()))));
+                Units.showSize(sizes.missingBytes(move.partition(), move.adding()))));
         return table.toString();
     }
 

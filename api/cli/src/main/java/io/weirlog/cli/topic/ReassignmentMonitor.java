@@ -11,6 +11,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.config.Units;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +27,7 @@ final class ReassignmentMonitor {
     private static final long TELL_MILLIS = 5_000;
     private static final long OUTAGE_SECONDS_MAX = 60;
     private static final String AGAIN =
-            "; the moves go on, watch them again with --attach, call them off with --cancel";
+            "; the reassignments continue: use --attach to watch them, or --cancel to stop them";
 
     private final Streams streams;
     private final OutputOption output;
@@ -70,12 +71,12 @@ final class ReassignmentMonitor {
                     }
                 } catch (WeirlogException e) {
                     if (nowNanos - answeredNanos >= TimeUnit.SECONDS.toNanos(OUTAGE_SECONDS_MAX)) {
-                        throw new CommandFailed("no broker has told for " + OUTAGE_SECONDS_MAX + " s: "
+                        throw new CommandFailed("no broker has answered for " + OUTAGE_SECONDS_MAX + " s: "
                                 + ErrorLines.describe(e) + AGAIN);
                     }
                 }
                 if (nowNanos - beginNanos >= timeout.toNanos()) {
-                    throw new CommandFailed("not through within " + timeout.toSeconds() + " s" + AGAIN);
+                    throw new CommandFailed("not finished within " + timeout.toSeconds() + " s" + AGAIN);
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
             }
@@ -90,7 +91,7 @@ final class ReassignmentMonitor {
         if (!output.json() && !streams.terminal()) {
             streams.err()
                     .println(all - state.moving() + " of " + Quantities.count(all, "partition") + " moved, "
-                            + Quantities.bytes(state.bytesLeft()) + " left to copy");
+                            + Units.showSize(state.bytesLeft()) + " left to copy");
         }
     }
 
@@ -119,7 +120,7 @@ final class ReassignmentMonitor {
             }
         }
         if (!elsewhere.isEmpty()) {
-            throw new CommandFailed("not moved, somebody called that off: " + elsewhere);
+            throw new CommandFailed("not moved, the reassignment was cancelled: " + elsewhere);
         }
     }
 }

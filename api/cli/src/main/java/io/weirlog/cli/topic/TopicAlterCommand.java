@@ -15,7 +15,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "alter", description = "Change a topic's configs, or give it more partitions.")
+@Command(name = "alter", description = "Change a topic's configs, or add partitions.")
 final class TopicAlterCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
@@ -29,13 +29,13 @@ final class TopicAlterCommand extends ClientCommand {
     @Option(
             names = "--delete-config",
             paramLabel = "KEY",
-            description = "A config to put back to its default; may be repeated.")
+            description = "A config to reset to its default; may be repeated.")
     private Set<String> deleted = new TreeSet<>();
 
     @Option(
             names = {"-p", "--partitions"},
             paramLabel = "N",
-            description = "How many partitions it is to have: more than now.")
+            description = "The new number of partitions; it can only grow.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Override

@@ -21,13 +21,13 @@ final class TopicCreateCommand extends ClientCommand {
     @Option(
             names = {"-p", "--partitions"},
             paramLabel = "N",
-            description = "Into how many partitions its records are divided; default 1, or num.partitions of the node.")
+            description = "The number of partitions; default 1, or num.partitions of the node.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
-            description = "How many brokers hold each partition; default 3, or as many as there are.")
+            description = "Replicas of each partition; default 3, or the number of brokers if lower.")
     private Optional<Integer> replicationFactor = Optional.empty();
 
     @Option(

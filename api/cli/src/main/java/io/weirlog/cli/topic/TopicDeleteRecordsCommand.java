@@ -30,8 +30,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "delete-records",
         description = {
-            "Delete a topic's oldest records: shows what goes, and asks.",
-            "Ends with 1 if that was not possible for some partition."
+            "Delete a topic's oldest records. Shows the affected offsets, and asks.",
+            "Exits with 1 if this fails for any partition."
         })
 final class TopicDeleteRecordsCommand extends ClientCommand {
     @Mixin
@@ -52,8 +52,8 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
             required = true,
             paramLabel = "OFFSET|high-watermark",
             description = {
-                "The first offset that stays. With high-watermark all goes that readers can see when the",
-                "command begins."
+                "The first offset to keep. high-watermark deletes all records that are readable when the command"
+                        + " starts."
             })
     private DeleteBefore before = new DeleteBefore(OptionalLong.empty());
 

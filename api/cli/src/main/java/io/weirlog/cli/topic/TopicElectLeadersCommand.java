@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect-leaders",
         description = {
-            "Give leaderships back to the preferred leaders, the first replica of each partition.",
-            "Ends with 1 if that was not possible for some partition."
+            "Elect the preferred leader, the first replica, of each partition.",
+            "Exits with 1 if this fails for any partition."
         })
 final class TopicElectLeadersCommand extends ClientCommand {
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "The topics; all if none is named.")
@@ -35,7 +35,7 @@ final class TopicElectLeadersCommand extends ClientCommand {
     @Option(
             names = "--unclean",
             description = {
-                "Elect for partitions that nobody may lead the most complete replica in service.",
+                "For offline partitions, elect the most complete replica that is online.",
                 "Acknowledged records may be lost, see 'cluster health'; the topics must be named."
             })
     private boolean unclean;

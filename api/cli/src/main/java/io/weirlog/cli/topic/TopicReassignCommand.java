@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reassign",
         description = {
-            "Move a topic's partitions to other brokers: shows the plan, asks, and tells how far it is.",
-            "The cluster moves them whether this command goes on or not; it can be attached again."
+            "Move a topic's partitions to other brokers. Shows the plan, asks, and reports progress.",
+            "The reassignments continue if this command exits; --attach watches them again."
         })
 final class TopicReassignCommand extends ClientCommand {
     @Mixin
@@ -39,7 +39,7 @@ final class TopicReassignCommand extends ClientCommand {
                 names = "--brokers",
                 split = ",",
                 paramLabel = "ID,...",
-                description = "The brokers to spread the topic over: evenly, over racks, with as few copies as can be.")
+                description = "The brokers to spread the topic over: evenly, across racks, and with the least copying.")
         private List<Integer> brokers = new ArrayList<>();
 
         @Option(
@@ -51,13 +51,13 @@ final class TopicReassignCommand extends ClientCommand {
                 })
         private Map<Integer, String> targets = new TreeMap<>();
 
-        @Option(names = "--status", description = "Tell which partitions are on their way, and how far.")
+        @Option(names = "--status", description = "Show the running reassignments and their progress.")
         private boolean status;
 
-        @Option(names = "--attach", description = "Watch the moves under way until they are through.")
+        @Option(names = "--attach", description = "Watch the running reassignments until they finish.")
         private boolean attach;
 
-        @Option(names = "--cancel", description = "Call off the moves under way.")
+        @Option(names = "--cancel", description = "Cancel the running reassignments.")
         private boolean cancel;
     }
 
@@ -118,6 +118,6 @@ final class TopicReassignCommand extends ClientCommand {
         } catch (NumberFormatException e) {
             // Told below.
         }
-        throw new CommandFailed("\"" + text + "\" is no broker: brokers are numbers, as in 0=1:2:4");
+        throw new CommandFailed("\"" + text + "\" is not a broker id: use numbers, as in 0=1:2:4");
     }
 }

@@ -9,6 +9,7 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.ScrubProgress;
 import io.weirlog.client.TopicScrub;
+import io.weirlog.server.config.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "scrub",
         description = {
             "Make the brokers read and validate all replicas of a topic now.",
-            "Ends with 1 if batches are damaged, or a replica could not be read."
+            "Exits with 1 if batches are damaged, or a replica could not be read."
         })
 final class TopicScrubCommand extends ClientCommand {
     private static final long PAUSE_MILLIS_MIN = 20;
@@ -77,7 +78,7 @@ final class TopicScrubCommand extends ClientCommand {
 
     private static String read(ScrubProgress progress) {
         return "read "
-                + Quantities.bytes(progress.brokers().stream()
+                + Units.showSize(progress.brokers().stream()
                         .mapToLong(ScrubProgress.AtBroker::readBytes)
                         .sum()) + " on " + Quantities.count(progress.brokers().size(), "broker");
     }
@@ -100,10 +101,10 @@ final class TopicScrubCommand extends ClientCommand {
                     + (damage.indexOnly() ? "; the index is rebuilt" : ""));
         }
         if (one.damageTotal() > one.damage().size()) {
-            lines.add(broker + "its log names "
+            lines.add(broker + "its log lists "
                     + (one.damageTotal() - one.damage().size()) + " more");
         }
-        one.unread().forEach(partition -> lines.add(broker + partition + " is out of service, and was not read"));
+        one.unread().forEach(partition -> lines.add(broker + partition + " is offline, and was not read"));
         return lines;
     }
 

@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "skip-lost",
         description = {
-            "Give up damaged records of which no replica has a good copy; asks first.",
-            "`weirlog explain` names their offsets. Ends with 1 if there are none."
+            "Skip damaged records of which no replica has a good copy. Asks first.",
+            "`weirlog explain` shows their offsets. Exits with 1 if there are none."
         })
 final class TopicSkipLostCommand extends BaseCommand {
     @Mixin
@@ -32,14 +32,14 @@ final class TopicSkipLostCommand extends BaseCommand {
     @Option(names = "--partition", required = true, paramLabel = "N", description = "The damaged partition.")
     private int partition;
 
-    @Option(names = "--first", required = true, paramLabel = "OFFSET", description = "The first offset to give up.")
+    @Option(names = "--first", required = true, paramLabel = "OFFSET", description = "The first offset to skip.")
     private long first;
 
     @Option(
             names = "--last",
             required = true,
             paramLabel = "OFFSET",
-            description = "The last one. Sound records between the two stay.")
+            description = "The last offset to skip. Intact records in the range are kept.")
     private long last;
 
     @Override
@@ -48,7 +48,7 @@ final class TopicSkipLostCommand extends BaseCommand {
             TopicCheck.require(client, name, Optional.of(partition));
             var wanted = new PartitionRef(name, partition);
             var where = wanted + " from offset " + first + " to " + last;
-            confirmation.require(streams(), "Give up the lost records of " + where + " for good?", "skipped");
+            confirmation.require(streams(), "Permanently skip the lost records of " + where + "?", "skipped");
             var skipped = client.admin().skipLostRecords(wanted, first, last);
             if (skipped.isEmpty()) {
                 throw new CommandFailed("no replica has lost records within " + where);

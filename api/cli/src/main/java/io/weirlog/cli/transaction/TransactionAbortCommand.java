@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "abort",
         description = {
-            "Abort the open transaction of a producer that does not end it itself: asks first.",
-            "Its records stay invisible to readers of committed records.",
+            "Abort a producer's open transaction. Asks first.",
+            "Its records stay invisible to read_committed consumers.",
             "With --producer-id, abort a transaction that an unclean election has left open in one partition."
         })
 final class TransactionAbortCommand extends ClientCommand {

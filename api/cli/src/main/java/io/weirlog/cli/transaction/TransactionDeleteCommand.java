@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Delete a transactional id that no producer needs any more: asks first.",
-            "A producer that still uses it must start again. An id with a transaction in progress stays."
+            "Delete an unused transactional id. Asks first.",
+            "A producer that still uses it must be restarted. An id with a transaction in progress is not deleted."
         })
 final class TransactionDeleteCommand extends ClientCommand {
     @Mixin

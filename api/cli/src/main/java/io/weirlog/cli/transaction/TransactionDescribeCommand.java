@@ -7,7 +7,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "describe",
-        description = "Show a producer's transaction, the partitions that it has written to, and what ended the last.")
+        description = "Show a producer's transaction, the partitions that it has written to, and what ended its last"
+                + " transaction.")
 final class TransactionDescribeCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The transactional id.")
     private String id = "";

@@ -12,13 +12,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "list",
         description = {
-            "List transactional ids and what they are at.",
-            "Ends with 1 if some coordinators could not be asked: what they know is missing."
+            "List transactional ids and their states.",
+            "Exits with 1 if some coordinators are unreachable: their ids are then missing."
         })
 final class TransactionListCommand extends ClientCommand {
-    @Option(
-            names = "--unfinished",
-            description = "Only those that are open, or of which not all partitions have been told the end.")
+    @Option(names = "--unfinished", description = "Only transactions that are open, committing or aborting.")
     private boolean unfinished;
 
     @Override

@@ -62,14 +62,14 @@ class AccessCommandsTest {
         var added = withInput("pen cil\nnot this\n", "user add ann --password-file -");
         assertEquals(List.of("added user ann"), added.lines(), added.err());
         var file = Files.writeString(folder.resolve("password"), "Bleistift-ü\r\n");
-        assertEquals(List.of("user ann has another password"), done("user password ann --password-file " + file));
+        assertEquals(List.of("changed the password of user ann"), done("user password ann --password-file " + file));
         assertEquals("ann    SCRAM-SHA-256, SCRAM-SHA-512", done("user list").get(1));
         fails("user add ann --password-file " + file, "there is a user ann already");
         fails("user password bob --password-file " + file, "there is no user bob");
         fails("user add bob --password-file -", "the password is empty");
-        fails("user add bob", "there is no terminal to ask for the password at");
+        fails("user add bob", "there is no terminal for the password prompt");
         done("acl add ann --read orders");
-        assertEquals(List.of("deleted user ann; access rules that stay for that name: 1"), done("user delete ann"));
+        assertEquals(List.of("deleted user ann; access rules that remain for that name: 1"), done("user delete ann"));
         fails("user delete ann", "there is no user ann");
         done("acl remove ann --all");
     }
@@ -104,7 +104,7 @@ class AccessCommandsTest {
         assertEquals(
                 List.of(
                         "allowed: eve may write topic orders-*",
-                        "but from there: everybody may not write topic orders-eu from 10.0.0.0/8"),
+                        "allowed from another host: everybody may not write topic orders-eu from 10.0.0.0/8"),
                 done("acl explain eve --write orders-eu"));
         assertEquals(
                 List.of(
@@ -128,7 +128,7 @@ class AccessCommandsTest {
         assertEquals("", matching.err());
         var mistyped = withInput("", "acl add tom --read bils-* --write bils-* --write bills");
         assertEquals(0, mistyped.code());
-        var rest = " matches no topic that you may see now; the rule also applies to future topics";
+        var rest = " matches no topic that is visible to you; the rule also applies to future topics";
         assertEquals(
                 List.of("notice: 'bils-*'" + rest, "notice: 'bills'" + rest),
                 mistyped.err().lines().toList());
@@ -156,7 +156,7 @@ class AccessCommandsTest {
                 "{\"principal\":\"op\",\"allow\":true,\"operation\":\"alter\",\"resource_type\":\"cluster\","
                         + "\"resource\":\"cluster\",\"prefix\":false,\"host\":\"*\"}",
                 listed.get(1).toString());
-        fails("acl add op --operation drink:topic:beer", "'drink' is none");
+        fails("acl add op --operation drink:topic:beer", "'drink' is unknown");
         fails("acl add op --operation write:group:g", "WRITE does not apply to a GROUP");
         fails("acl add op --read a/b", "no topic can be meant");
         fails("acl add op --read a --host example.org", "write an address such as 10.0.0.1");
@@ -173,7 +173,7 @@ class AccessCommandsTest {
         done("quota set --client-id app --partitions 0.5");
         assertEquals(
                 List.of(
-                        "WHOSE                      LIMITS",
+                        "SUBJECT                    LIMITS",
                         "client id app              0.5 partitions/min",
                         "user ann, each client id   10.0 MiB/s written, 5 requests/s"),
                 done("quota list"));

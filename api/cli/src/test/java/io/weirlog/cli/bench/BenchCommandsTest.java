@@ -108,7 +108,8 @@ class BenchCommandsTest {
         assertEquals(
                 Console.failure(
                         1,
-                        "nothing could be read from empty: write something first, as with weirlog bench produce empty"),
+                        "nothing could be read from empty: write records first, for example with weirlog bench"
+                                + " produce empty"),
                 Console.run("bench", "consume", "empty", "-b", node.clientAddress()));
         var wrong = Console.run("bench", "produce", "--rate", "0", "-b", node.clientAddress());
         assertEquals(2, wrong.code());

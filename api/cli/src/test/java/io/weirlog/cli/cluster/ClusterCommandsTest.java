@@ -160,7 +160,7 @@ class ClusterCommandsTest {
                         .collect(Collectors.joining(",")));
         var unasked = run("topic delete-records trimmed --before high-watermark");
         assertEquals(1, unasked.code());
-        assertTrue(unasked.err().endsWith("weirlog: nothing was deleted: say yes, or give --yes\n"), unasked.err());
+        assertTrue(unasked.err().endsWith("weirlog: nothing was deleted: answer yes, or use --yes\n"), unasked.err());
         var beyond = run("topic delete-records trimmed --partition 1 --before 11 -y");
         assertEquals(1, beyond.code());
         assertTrue(beyond.err().startsWith("weirlog: trimmed-1: records before offset 11 cannot"), beyond.err());
@@ -171,7 +171,7 @@ class ClusterCommandsTest {
                 run("topic delete-records trimmed-by-key --before 0 -y").err().contains("is only compacted"));
         assertTrue(run("topic delete-records trimmed --partition 2 --before 1 -y")
                 .err()
-                .contains("2 is none of them"));
+                .contains("there is no partition 2"));
         assertEquals(2, run("topic delete-records trimmed").code());
         assertEquals(2, run("topic delete-records trimmed --before -1 -y").code());
         assertTrue(run("topic delete-records nowhere --before 1 -y").err().contains("there is no topic 'nowhere'"));
@@ -249,7 +249,7 @@ class ClusterCommandsTest {
                 dumped.lines().anyMatch(line -> line.startsWith("kind=partition topic=seen-online partition=1 ")),
                 dumped);
         assertEquals(
-                Console.failure(1, "--at needs DIR: a running cluster tells its metadata of now"),
+                Console.failure(1, "--at needs DIR: a running cluster returns only its current metadata"),
                 run("metadata export --at 7"));
     }
 
@@ -312,7 +312,7 @@ class ClusterCommandsTest {
         assertEquals(400, seen.size());
         assertEquals(10, seen.stream().distinct().count(), "each key in one partition");
         assertEquals(
-                Console.failure(1, "line 2 has no key separator; of the lines before it 1 acknowledged"),
+                Console.failure(1, "line 2 has no key separator; earlier lines: 1 acknowledged"),
                 withInput("a::1\nb\n", "produce keyed --key-separator ::"));
     }
 
@@ -406,8 +406,8 @@ class ClusterCommandsTest {
             assertEquals(
                     Console.failure(
                             1,
-                            "topic single-" + command + " has 1 partition, numbered from 0: " + partition
-                                    + " is none of them"),
+                            "topic single-" + command + " has 1 partition, numbered from 0: there is no partition "
+                                    + partition),
                     withInput("a\n", command + " single-" + command + " --partition=" + partition));
         }
     }

@@ -56,14 +56,14 @@ class ExplainCommandsTest {
     @Test
     void eachQuestionHasAnAnswer() {
         assertEquals(
-                List.of("orders-0 is led by broker 1; 1 of 1 replica in sync", "no problems found"),
+                List.of("Partition orders-0 is led by broker 1; 1 of 1 replica in sync.", "no problems found"),
                 done("explain partition orders 0"));
         assertEquals(
-                "topic orders has 2 partitions: 2 with a leader, 2 with all replicas in sync",
+                "Topic orders has 2 partitions: 2 with a leader, 2 with all replicas in sync.",
                 done("explain topic orders").getFirst());
         assertTrue(done("explain append orders 1").stream().anyMatch(line -> line.contains("replicate ")));
         assertTrue(done("explain cluster").getFirst().contains("1 broker"));
-        assertTrue(done("explain broker 1").getFirst().startsWith("broker 1 is in service"));
+        assertTrue(done("explain broker 1").getFirst().startsWith("Broker 1 is online"));
         assertTrue(run("explain group nobody").err().contains("nobody"));
         assertTrue(run("explain transaction none").err().contains("none"));
         assertTrue(run("explain partition orders 2").err().contains("partition 2"));
@@ -73,9 +73,10 @@ class ExplainCommandsTest {
     void aUserIsToldWhichRuleIsMissing() {
         assertTrue(done("explain user eve --write orders").contains("    weirlog acl add eve --write orders"));
         assertEquals(
-                "eve has no password and 0 rules of its own",
+                "User eve has no password and 0 rules of its own.",
                 done("explain user eve").getFirst());
-        assertTrue(run("explain user eve --write orders --read orders").err().contains("ask about one thing"));
+        assertTrue(
+                run("explain user eve --write orders --read orders").err().contains("specify exactly one operation"));
         var json = JsonParser.parseString(
                         done("explain user eve --write orders -o json").getFirst())
                 .getAsJsonObject();

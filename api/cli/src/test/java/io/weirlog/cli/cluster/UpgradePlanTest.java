@@ -43,10 +43,10 @@ class UpgradePlanTest {
                 Feature level 2 changes:
                 - Topics sing.
                 - Brokers dance.
-                There is no way back: a version that does not support level 2 cannot join any more.
-                Node 2 holds it up: upgrade it first. If it is gone for good: weirlog controller remove 2, weirlog broker unregister 2
-                Node 3 holds it up: upgrade it first. If it is gone for good: weirlog broker unregister 3
-                Node 4 holds it up: upgrade it first. If it is gone for good: weirlog controller remove 4
+                This cannot be undone: versions that do not support level 2 can no longer join.
+                Node 2 blocks the upgrade: upgrade it first. If it is permanently gone: weirlog controller remove 2, weirlog broker unregister 2
+                Node 3 blocks the upgrade: upgrade it first. If it is permanently gone: weirlog broker unregister 3
+                Node 4 blocks the upgrade: upgrade it first. If it is permanently gone: weirlog controller remove 4
 
                 """,
                 plan(
@@ -66,7 +66,7 @@ class UpgradePlanTest {
                 Feature level 2 changes:
                 - Topics sing.
                 - Brokers dance.
-                There is no way back: a version that does not support level 2 cannot join any more.
+                This cannot be undone: versions that do not support level 2 can no longer join.
 
                 """, plan(2, node(1, true, true, "0.2.0", 2)));
     }

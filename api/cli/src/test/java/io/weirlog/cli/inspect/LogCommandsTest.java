@@ -75,7 +75,7 @@ class LogCommandsTest {
     void aGoodLogHasNoFaults() {
         assertEquals(new Console(0, "1 log, 0 faults" + System.lineSeparator(), ""), verify());
         assertEquals(0, Console.run("log", "verify", partition.toString()).code());
-        assertEquals("no partition's log in " + partition.resolveSibling("x"), message("x"));
+        assertEquals("no partition log found in " + partition.resolveSibling("x"), message("x"));
     }
 
     /// Records are missing there as they should be: the files say that they were compacted.
@@ -166,7 +166,7 @@ class LogCommandsTest {
         assertEquals(3, stats.get("producers_as_of_offset").getAsInt());
 
         Files.write(other.resolve("00000000000000000003.snapshot"), new byte[3]);
-        assertTrue(Console.run("log", "dump", other.toString()).out().contains("it is no snapshot, or a damaged one"));
+        assertTrue(Console.run("log", "dump", other.toString()).out().contains("it is not a valid snapshot"));
     }
 
     private static ByteBuffer transactional(long producerId) {

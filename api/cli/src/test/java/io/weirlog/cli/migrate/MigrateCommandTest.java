@@ -186,7 +186,7 @@ class MigrateCommandTest {
         create("again");
         var refused = migrate("again");
         assertEquals(1, refused.code());
-        assertTrue(refused.err().contains("topic again: it was deleted and made again in Kafka"), refused.err());
+        assertTrue(refused.err().contains("topic again: it was deleted and recreated in Kafka"), refused.err());
     }
 
     @Test

@@ -57,7 +57,7 @@ class ProbeCommandTest {
     @Test
     void aNodeWithoutThatPortCannotBeAsked() throws IOException {
         assertEquals(
-                Console.failure(1, "http.port is off: the node cannot be asked"),
+                Console.failure(1, "http.port is off: the node cannot be probed"),
                 Console.run(
                         "probe", "--config", configuration("http.port: off\n").toString()));
     }

@@ -61,10 +61,11 @@ class QuickstartTest {
                     "quickstart: 4 records written, 4 read back, 0 lost, 0 duplicated",
                     result.lines().getLast());
             assertTrue(
-                    result.out().contains(round == 0 ? "mine, created with" : "mine, which was there"), result.out());
+                    result.out().contains(round == 0 ? "mine, created with" : "mine, which already existed"),
+                    result.out());
         }
         assertEquals(
-                "weirlog: topic mine is there already, with 3 partitions; name another with --topic",
+                "weirlog: topic mine already exists, with 3 partitions; name another with --topic",
                 Console.run("quickstart", "--data-dir", data, "--topic", "mine", "-p", "2")
                         .err()
                         .strip());

@@ -121,7 +121,7 @@ class InputFilesTest {
     @Test
     void emptyRowsAreLeftOutWithAWord() throws Exception {
         read("key,value\na,b\n,\n,\n", "csv");
-        assertEquals(List.of("line 3 has nothing in any column: such lines are left out"), notes);
+        assertEquals(List.of("line 3 has nothing in any column: such lines are skipped"), notes);
     }
 
     @Test
@@ -215,8 +215,8 @@ class InputFilesTest {
 
     @Test
     void jsonThatIsNotByLinesIsToldSo() {
-        assertTrue(refusal("{\r\n \"value\": \"a\"\r\n}\n", "json").contains("each line has to be a whole object"));
-        assertTrue(refusal("[{\"value\":\"a\"}]\n", "json").contains("each line has to be one"));
+        assertTrue(refusal("{\r\n \"value\": \"a\"\r\n}\n", "json").contains("each line must be a complete object"));
+        assertTrue(refusal("[{\"value\":\"a\"}]\n", "json").contains("each line must be one"));
     }
 
     /// As some editors, and the `>` of some shells, write it.
@@ -230,6 +230,6 @@ class InputFilesTest {
         notes.clear();
         send("value\na\nM\u00fcller\nM\u00fcller\n".getBytes(Charset.forName("windows-1252")), "--format", "csv");
         assertEquals(1, notes.size(), notes::toString);
-        assertTrue(notes.getFirst().startsWith("line 3 is no UTF-8"), notes::toString);
+        assertTrue(notes.getFirst().startsWith("line 3 is not UTF-8"), notes::toString);
     }
 }

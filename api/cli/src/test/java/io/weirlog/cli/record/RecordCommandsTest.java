@@ -66,7 +66,7 @@ class RecordCommandsTest {
                 done("", "consume bytes --max-records 3 --format hex --print topic,partition,key,value,headers"));
         var odd = run("aabb\nabc\n", "produce bytes --format hex");
         assertEquals(1, odd.code());
-        assertTrue(odd.err().contains("line 2 is not hexadecimal; of the lines before it 1 acknowledged"), odd.err());
+        assertTrue(odd.err().contains("line 2 is not hexadecimal; earlier lines: 1 acknowledged"), odd.err());
         assertEquals(2, run("x\n", "produce bytes --key a --key-separator :").code());
     }
 
@@ -139,8 +139,8 @@ class RecordCommandsTest {
                         "consume odd --instance-id one", "need a --group",
                         "consume odd --assignor range", "need a --group",
                         "consume odd -g g --assignor fair", "--assignor",
-                        "consume odd -g g --partition 0", "not for groups",
-                        "consume odd -g g --from 3", "not for groups",
+                        "consume odd -g g --partition 0", "cannot be used with --group",
+                        "consume odd -g g --from 3", "cannot be used with --group",
                         "consume odd odd2 --partition 0", "--partition needs one topic")
                 .entrySet()) {
             var refused = run("", mistake.getKey());

@@ -117,7 +117,7 @@ class RecordEdgesTest {
     void mistakesInJsonAreToldInWords() {
         var console = run("{\"value\":\"a\"}\n{\"value\":}\n", "produce T --format json");
         assertEquals(1, console.code());
-        assertTrue(console.err().startsWith("weirlog: line 2 is no valid JSON at column 10"), console.err());
+        assertTrue(console.err().startsWith("weirlog: line 2 is not valid JSON at column 10"), console.err());
         assertTrue(console.err().contains("1 acknowledged"), console.err());
     }
 
@@ -127,7 +127,7 @@ class RecordEdgesTest {
                 folder.resolve("latin"), "{\"value\":\"M\u00fcller\"}\n".getBytes(StandardCharsets.ISO_8859_1));
         var console = run("", "produce T --format json -f " + file);
         assertEquals(1, console.code());
-        assertTrue(console.err().contains("line 1 has bytes that are no UTF-8 at column 12"), console.err());
+        assertTrue(console.err().contains("line 1 has invalid UTF-8 at column 12"), console.err());
         assertEquals(List.of(), values());
     }
 
@@ -223,7 +223,7 @@ class RecordEdgesTest {
         var unread = new PartitionRef("t", 1);
         assertEquals(Optional.empty(), IdleTimeout.unread(Set.of(read), read::equals));
         assertEquals(
-                Optional.of("1 partition may have more, but nothing came from " + unread),
+                Optional.of("1 partition may have more records, but none arrived from " + unread),
                 IdleTimeout.unread(Set.of(read, unread), read::equals));
         assertTrue(new IdleTimeout(Duration.ZERO, 0).step().isPositive(), "it does not spin");
     }
@@ -254,7 +254,7 @@ class RecordEdgesTest {
                 List.of("ff00", "7b22626173653634223a312c2262223a327d"),
                 run("", "consume T --timeout 200ms --format hex").lines());
         var wrong = run("{\"value_base64\":\"?\"}\n", "produce T --format json");
-        assertTrue(wrong.err().startsWith("weirlog: line 1 has no base64 under 'value_base64'"), wrong.err());
+        assertTrue(wrong.err().startsWith("weirlog: line 1 has invalid base64 in 'value_base64'"), wrong.err());
     }
 
     @Test

@@ -2,13 +2,15 @@ package io.weirlog.server.config;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /// Sizes such as `64MiB` and durations such as `30s`, read and written; and times.
 public final class Units {
+    private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18})\\s*([A-Za-z]*)");
     private static final Pattern PLAIN = Pattern.compile("-?\\d+");
     private static final Pattern TIME = Pattern.compile(
@@ -78,14 +80,25 @@ public final class Units {
 
     /// In the largest unit that divides it, so that it reads back as the same number.
     public static String showBytes(long bytes) {
-        var units = new String[] {"B", "KiB", "MiB", "GiB", "TiB"};
+
         int unit = 0;
         long amount = bytes;
-        while (unit < units.length - 1 && amount >= KIB && amount % KIB == 0) {
+        while (unit < BYTE_UNITS.size() - 1 && amount >= KIB && amount % KIB == 0) {
             amount /= KIB;
             unit++;
         }
-        return amount + units[unit];
+        return amount + BYTE_UNITS.get(unit);
+    }
+
+    /// Rounded for people, with one digit after the point: `1.5 KiB`.
+    public static String showSize(long bytes) {
+        double amount = bytes;
+        int unit = 0;
+        while (unit < BYTE_UNITS.size() - 1 && amount >= KIB) {
+            amount /= KIB;
+            unit++;
+        }
+        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", amount, BYTE_UNITS.get(unit));
     }
 
     /// In the largest unit that divides it, so that it reads back as the same duration (of whole milliseconds).

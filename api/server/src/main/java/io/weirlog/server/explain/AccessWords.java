@@ -18,54 +18,54 @@ final class AccessWords {
             case AccessFinding.Denied(var _, var rule) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_ACCESS_DENIED,
-                        "a rule denies it: " + rule,
-                        "a rule that denies wins over all that allow",
-                        "Remove the rule if it is not meant.",
+                        "A rule denies access: " + rule + ".",
+                        "A deny rule overrides all allow rules.",
+                        "Remove the rule if it is not intended.",
                         Commands.acl("remove", rule),
                         about);
             case AccessFinding.RuleMissing(var _, var missing, var elsewhere) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_ACCESS_RULE_MISSING,
-                        "no rule allows it",
+                        "No rule allows this operation.",
                         elsewhere.isEmpty()
-                                ? "what no rule allows is denied"
-                                : "these rules are for some addresses only: " + Words.names(elsewhere),
+                                ? "Access is denied by default."
+                                : "These rules apply only to other addresses: " + Words.names(elsewhere) + ".",
                         "Add a rule: " + missing + ".",
                         Commands.acl("add", missing),
                         about);
             case AccessFinding.NoCredentials(var principal) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_NO_CREDENTIALS,
-                        principal + " has neither a password nor a token",
-                        "nobody has given it any, or its name is another: a certificate's is its whole subject",
+                        "User " + principal + " has neither a password nor a token.",
+                        "None was created, or the name is wrong. A certificate's user name is its full subject.",
                         "Check the name, or add the user.",
                         List.of(Commands.weirlog("user list"), Commands.weirlog("user add", principal)),
                         about);
             case AccessFinding.TokenExpired(var principal, var id, var _) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_TOKEN_EXPIRED,
-                        "token " + id + " of " + principal + " has expired",
+                        "Token " + id + " of " + principal + " has expired.",
                         "",
-                        "Give the program that uses it a new one.",
+                        "Create a new token for the program that uses it.",
                         List.of(Commands.weirlog("token create", principal)),
                         about);
         };
     }
 
     static String summary(AccessImage access, String principal, boolean isSuper) {
-        return principal + " has " + (access.user(principal).isEmpty() ? "no" : "a") + " password and "
+        return "User " + principal + " has " + (access.user(principal).isEmpty() ? "no" : "a") + " password and "
                 + Words.count(access.rules(principal).size(), "rule") + " of its own"
-                + (isSuper ? ", and may do everything (auth.super.users)" : "");
+                + (isSuper ? ", and is a super user (auth.super.users)." : ".");
     }
 
     static String summary(String principal, AccessExplanation explained, FixedRights.Result verdict) {
         return switch (verdict) {
-            case ALLOWED -> "it is allowed: " + principal + " may do everything (auth.super.users)";
-            case DENIED -> "it is denied: only super users read the cluster's own topics (auth.super.users)";
+            case ALLOWED -> "Allowed: " + principal + " is a super user (auth.super.users).";
+            case DENIED -> "Denied: only super users may read internal topics (auth.super.users).";
             case OPEN ->
                 switch (explained.decision()) {
-                    case AccessDecision.Allowed(var by) -> "it is allowed: " + by;
-                    case AccessDecision.Denied _ -> "it is denied";
+                    case AccessDecision.Allowed(var by) -> "Allowed: " + by + ".";
+                    case AccessDecision.Denied _ -> "Denied.";
                 };
         };
     }

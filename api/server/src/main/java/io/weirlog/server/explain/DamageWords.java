@@ -19,15 +19,15 @@ public final class DamageWords {
         var askFirst = unanswered.isEmpty()
                 ? ""
                 : "First start " + Words.brokers(unanswered)
-                        + ", in version 0.3.0 or later: a good copy may be there. ";
+                        + " with version 0.3.0 or later: a good copy may be there. ";
         return new FindingText(
                 FindingKind.FINDING_KIND_REPLICA_DAMAGED,
-                "the replica of " + partition + " on broker " + one.replica() + " is damaged at the offsets "
-                        + ranges(one.damage().offsets()),
+                "The replica of " + partition + " on broker " + one.replica() + " is damaged at offsets "
+                        + ranges(one.damage().offsets()) + ".",
                 cause(one),
                 lost.isEmpty()
-                        ? "Wait. If it stays so, look at the log of the broker. Check its disk."
-                        : askFirst + "If no good copy exists, skip these offsets: their records are lost then.",
+                        ? "Wait for the repair. If the damage remains, check the broker's log and its disk."
+                        : askFirst + "If no good copy exists, skip these offsets: their records are then lost.",
                 lost.isEmpty()
                         ? List.of()
                         : List.of(Commands.line(
@@ -51,10 +51,11 @@ public final class DamageWords {
     private static String cause(PartitionFinding.Damaged one) {
         var damage = one.damage();
         if (damage.lost().isEmpty()) {
-            return "it is being repaired from the other replicas";
+            return "It is being repaired from the other replicas.";
         }
-        return "no replica has supplied a good copy of the offsets " + ranges(damage.lost())
-                + (damage.unanswered().isEmpty() ? "" : "; no answer came from " + Words.brokers(damage.unanswered()));
+        return "No replica has supplied a good copy of offsets " + ranges(damage.lost())
+                + (damage.unanswered().isEmpty() ? "" : ". No answer came from " + Words.brokers(damage.unanswered()))
+                + ".";
     }
 
     private static String ranges(List<OffsetRange> ranges) {

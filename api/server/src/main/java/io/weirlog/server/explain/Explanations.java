@@ -44,9 +44,9 @@ public final class Explanations {
         partitions.stream().filter(one -> !PartitionCauses.isUnserved(one)).forEach(findings::add);
         var image = snapshot.image();
         return Explanation.of(
-                (findings.isEmpty() ? "nothing is wrong with the cluster: " : "the cluster has ")
+                "The cluster has "
                         + Words.count(image.brokers().size(), "broker") + " and "
-                        + Words.count(image.partitionCount(), "partition"),
+                        + Words.count(image.partitionCount(), "partition") + ".",
                 findings,
                 more);
     }
@@ -103,9 +103,9 @@ public final class Explanations {
                 .filter(partition -> !PartitionCauses.isUnderReplicated(partition))
                 .count();
         return Explanation.of(
-                "topic " + topic.name() + " has "
+                "Topic " + topic.name() + " has "
                         + Words.count(topic.partitions().size(), "partition") + ": " + led + " with a leader, " + whole
-                        + " with all replicas in sync",
+                        + " with all replicas in sync.",
                 partitions(
                                 snapshot,
                                 with(
@@ -135,23 +135,24 @@ public final class Explanations {
     }
 
     private static String state(Snapshot snapshot, TopicPartition id) {
-        var name = snapshot.name(id).map(PartitionName::toString).orElse("the partition");
+        var name = snapshot.name(id).map(PartitionName::toString).orElse("of a deleted topic");
         return snapshot.image()
                 .partition(id)
-                .map(partition -> name
+                .map(partition -> "Partition " + name
                         + partition
                                 .leader()
                                 .map(leader -> " is led by broker " + leader)
                                 .orElse(" has no leader")
                         + "; " + partition.inSyncReplicas().size() + " of "
-                        + Words.count(partition.settledReplicas().size(), "replica") + " in sync" + moving(partition))
-                .orElse(name + " does not exist any more");
+                        + Words.count(partition.settledReplicas().size(), "replica") + " in sync" + moving(partition)
+                        + ".")
+                .orElse("Partition " + name + " no longer exists.");
     }
 
     private static String moving(PartitionImage partition) {
         return partition.reassignment().isEmpty()
                 ? ""
-                : "; it moves to "
+                : "; it is being reassigned to "
                         + Words.brokers(partition.reassignment().orElseThrow().target());
     }
 
@@ -183,10 +184,10 @@ public final class Explanations {
         var image = snapshot.image();
         var broker = image.broker(id);
         if (broker.isEmpty()) {
-            return "broker " + id + " is not known any more";
+            return "Broker " + id + " is no longer registered.";
         }
         if (broker.get().fenced()) {
-            return "broker " + id + " is out of service";
+            return "Broker " + id + " is down (fenced).";
         }
         var led = image.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
@@ -196,12 +197,12 @@ public final class Explanations {
                 && snapshot.voters()
                         .filter(voters -> voters.againstStopOf(id.value()).isEmpty())
                         .isPresent();
-        return "broker " + id + (broker.get().draining() ? " is about to stop" : " is in service") + ", leads "
+        return "Broker " + id + (broker.get().draining() ? " is draining" : " is online") + ", leads "
                 + Words.count(led, "partition")
-                + (canStop ? ", and can be stopped now" : ", and should not be stopped now")
+                + (canStop ? ", and can be stopped now." : ", and should not be stopped now.")
                 + (snapshot.answers().of(id).isPresent() || snapshot.isSilent(id)
                         ? ""
-                        : ". It has not said how its disks and replicas are doing: its version may be older");
+                        : " It did not report the state of its disks and replicas: it may run an older version.");
     }
 
     private static Stream<PartitionFinding.OutOfSync> outOfSync(Snapshot snapshot, Collection<TopicPartition> ids) {

@@ -70,13 +70,13 @@ public final class GroupCauses {
         return switch (delay.getKind()) {
             case GROUP_DELAY_KIND_REGROUPING ->
                 Optional.of(new GroupFinding.Rebalances(
-                        group, "members or topics have changed", List.of(), Optional.empty(), Optional.empty()));
+                        group, "Members or topics have changed.", List.of(), Optional.empty(), Optional.empty()));
             case GROUP_DELAY_KIND_WAITING ->
                 revoked.containsAll(names(delay.getPartitionsList()))
                         ? Optional.empty()
                         : Optional.of(new GroupFinding.Rebalances(
                                 group,
-                                "member " + delay.getMemberId() + " is to get partitions that others still read",
+                                "Member " + delay.getMemberId() + " is assigned partitions that others still own.",
                                 delay.getAwaitedMemberIdsList(),
                                 Optional.empty(),
                                 Optional.empty()));

@@ -19,42 +19,44 @@ final class GroupWords {
             case GroupFinding.RevocationPending one ->
                 new FindingText(
                         FindingKind.FINDING_KIND_REVOCATION_PENDING,
-                        "member " + one.member() + " has not let go of " + Words.partitions(one.partitions())
+                        "Member " + one.member() + " has not released " + Words.partitions(one.partitions())
                                 + (one.waiting().isEmpty()
                                         ? ""
                                         : ": " + Words.names(one.waiting())
-                                                + (one.waiting().size() == 1 ? " waits" : " wait") + " for that"),
-                        "it still works on their records, or hangs: it was heard of " + Words.time(one.silent())
-                                + " ago",
-                        "Wait: others get the partitions in " + Words.time(one.fenced())
-                                + " at the latest. If it happens again and again, look at what that member does with"
-                                + " its records, or restart it.",
+                                                + (one.waiting().size() == 1 ? " is" : " are") + " waiting")
+                                + ".",
+                        "It is still processing records, or hangs. Its last contact was " + Words.time(one.silent())
+                                + " ago.",
+                        "Wait: the partitions are reassigned in " + Words.time(one.fenced())
+                                + " at the latest. If this recurs, check how that member processes its records, or"
+                                + " restart it.",
                         describe,
                         Map.of("group_id", group, "member_id", one.member()));
             case GroupFinding.Rebalances one ->
                 new FindingText(
                         FindingKind.FINDING_KIND_GROUP_REBALANCES,
-                        "group " + group + " shares out its partitions anew"
-                                + (one.awaited().isEmpty() ? "" : ", and waits for " + Words.names(one.awaited())),
+                        "Group " + group + " is rebalancing"
+                                + (one.awaited().isEmpty() ? "" : ", and is waiting for " + Words.names(one.awaited()))
+                                + ".",
                         one.cause(),
                         one.ends()
-                                .map(ends -> "Wait: it goes on in " + Words.time(ends) + " at the latest.")
-                                .orElse("Wait, and ask again if it does not end."),
+                                .map(ends -> "Wait: the rebalance continues in " + Words.time(ends) + " at the latest.")
+                                .orElse("Wait, and check again if the rebalance does not finish."),
                         describe,
                         Map.of("group_id", group));
             case GroupFinding.WithoutMembers(var _, var _, var unread) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_GROUP_WITHOUT_MEMBERS,
-                        "group " + group + " has no members, and " + Words.count(unread, "record") + " to read",
-                        "its consumers have stopped, or cannot log in or reach the brokers",
-                        "Start its consumers. If nobody needs the group any more, delete it.",
+                        "Group " + group + " has no members, and a lag of " + Words.count(unread, "record") + ".",
+                        "Its consumers have stopped, or cannot log in or reach the brokers.",
+                        "Start its consumers. If the group is no longer needed, delete it.",
                         List.of(Commands.weirlog("group delete", group)),
                         Map.of("group_id", group));
             case GroupFinding.Behind behind -> behind(behind, describe);
             case GroupFinding.NoCoordinator(var _, var message) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_NO_COORDINATOR,
-                        "nobody can answer for group " + group + " now",
+                        "The coordinator of group " + group + " is not available.",
                         message,
                         "Look at the partitions of __offsets: the leader of one of them coordinates the group.",
                         List.of(Commands.weirlog("explain topic", InternalTopics.OFFSETS)),
@@ -69,11 +71,10 @@ final class GroupWords {
         var state = switch (group.getState()) {
             case GROUP_STATE_EMPTY -> " has no members";
             case GROUP_STATE_STABLE -> " is stable, with " + Words.count(group.getMembersCount(), "member");
-            case GROUP_STATE_RECONCILING ->
-                " shares out its partitions among " + Words.count(group.getMembersCount(), "member");
+            case GROUP_STATE_RECONCILING -> " is rebalancing, with " + Words.count(group.getMembersCount(), "member");
             case GROUP_STATE_UNSPECIFIED, UNRECOGNIZED -> "";
         };
-        return "group " + group.getGroupId() + state + ", and has " + Words.count(unread, "record") + " to read";
+        return "Group " + group.getGroupId() + state + ". Its lag is " + Words.count(unread, "record") + ".";
     }
 
     private static FindingText behind(GroupFinding.Behind behind, List<String> describe) {
@@ -88,25 +89,25 @@ final class GroupWords {
         String cause;
         String remedy;
         if (members.isEmpty()) {
-            cause = "nobody reads these partitions";
+            cause = "No member is assigned to these partitions.";
             remedy = "Start a consumer that subscribes to their topic.";
         } else if (behind.others() > 0 && members.size() == 1) {
-            cause = "only partitions of member " + members.getFirst() + " are behind: it is stuck or slow, or a key"
-                    + " has most of the records";
-            remedy = "Look at what that member does with its records, or restart it.";
+            cause = "Only partitions of member " + members.getFirst()
+                    + " are lagging. It is stuck or slow, or one key has most of the records.";
+            remedy = "Check how that member processes its records, or restart it.";
         } else {
-            cause = "the members read more slowly than others write";
+            cause = "The members consume more slowly than the producers write.";
             remedy = "Start more members, up to the number of partitions, or make them faster.";
         }
         return new FindingText(
                 FindingKind.FINDING_KIND_GROUP_BEHIND,
-                "group " + behind.group() + " is " + Words.count(records, "record") + " behind in "
+                "Group " + behind.group() + " is " + Words.count(records, "record") + " behind in "
                         + behind.partitions().stream()
                                 .limit(3)
                                 .map(one -> one.partition().toString())
                                 .collect(Collectors.joining(", "))
-                        + (behind.partitions().size() > 3 ? ", ..." : "") + "; the first of them has waited for "
-                        + Words.time(first.age()),
+                        + (behind.partitions().size() > 3 ? ", ..." : "") + "; the oldest unread record has waited for "
+                        + Words.time(first.age()) + ".",
                 cause,
                 remedy,
                 describe,

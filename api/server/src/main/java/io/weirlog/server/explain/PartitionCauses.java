@@ -150,7 +150,7 @@ public final class PartitionCauses {
         return outage.map(PartitionCauses::byItself)
                 .or(() -> fullDirectory(snapshot, id, replica)
                         .map(directory -> new ReplicaTrouble.DiskFull(
-                                "the disk under " + directory + " has no more than disk.reserve left")))
+                                "Free space under " + directory + " has fallen to disk.reserve.")))
                 .or(() -> partition
                         .leader()
                         .flatMap(leader -> snapshot.answers().replica(leader, id))

@@ -14,8 +14,9 @@ import java.util.Optional;
 
 /// What is so with partitions, in words.
 public final class PartitionWords {
-    private static final String BRING_BACK = "Start the missing brokers again. If they are gone for good, elect one of"
-            + " those that are there, and lose what only others have";
+    private static final String BRING_BACK =
+            "Restart the missing brokers. If they are permanently gone, run an unclean election, which loses the"
+                    + " records that only they have";
 
     /// For partitions without a leader, whatever their topics.
     public static final String ELECT = BRING_BACK + ": weirlog topic elect-leaders TOPIC --unclean";
@@ -28,8 +29,9 @@ public final class PartitionWords {
             case PartitionFinding.TooFewInSync(var partition, var _, var inSync, var needed) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_TOO_FEW_IN_SYNC,
-                        partition + " refuses appends with acks=all",
-                        Words.count(inSync, "replica") + " in sync, min.insync.replicas is " + needed,
+                        "Partition " + partition + " refuses appends with acks=all.",
+                        "It has " + Words.count(inSync, "replica") + " in sync, but min.insync.replicas is " + needed
+                                + ".",
                         "Bring the missing replicas back.",
                         List.of(Commands.weirlog("topic describe", partition.topic())),
                         about(partition));
@@ -39,10 +41,10 @@ public final class PartitionWords {
             case PartitionFinding.AppendsRefused(var partition, var broker, var refusals) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_APPENDS_REFUSED,
-                        "broker " + broker + " has refused " + Words.count(refusals.count(), "append") + " to "
-                                + partition + ", the last one at " + refusals.last(),
+                        "Broker " + broker + " has refused " + Words.count(refusals.count(), "append") + " to "
+                                + partition + ", the last one at " + refusals.last() + ".",
                         refusals.message(),
-                        "The message says what to do. Clients try again by themselves where that can help.",
+                        "Follow the error message. Clients retry automatically where that can help.",
                         List.of(),
                         Map.of(
                                 "topic", partition.topic(),
@@ -59,8 +61,8 @@ public final class PartitionWords {
         var logs = logs(one);
         return new FindingText(
                 FindingKind.FINDING_KIND_NO_LEADER,
-                name + " has no leader: nobody can write to it or read from it",
-                reason(one) + (logs.isEmpty() ? "" : ". Of those that are there, " + String.join("; ", logs)),
+                "Partition " + name + " is offline: it has no leader, so it cannot be written or read.",
+                reason(one) + (logs.isEmpty() ? "" : " Available replicas: " + String.join("; ", logs) + "."),
                 BRING_BACK + ".",
                 List.of(Commands.line(
                         "topic elect-leaders",
@@ -73,10 +75,10 @@ public final class PartitionWords {
     public static String reason(PartitionFinding.NoLeader one) {
         return switch (one.complete().size()) {
             case 0 ->
-                "no replica is certain to have all its records: those that had them lost power before these were"
-                        + " synced, or lost a disk";
-            case 1 -> "only broker " + one.complete().getFirst() + " has all its records, and is out of service";
-            default -> "only brokers " + Words.names(one.complete()) + " have all its records, and are out of service";
+                "No replica is certain to have all records: the in-sync replicas lost unsynced data in a power"
+                        + " failure, or lost a disk.";
+            case 1 -> "Only broker " + one.complete().getFirst() + " has all records, and it is down.";
+            default -> "Only brokers " + Words.names(one.complete()) + " have all records, and they are down.";
         };
     }
 
@@ -86,7 +88,7 @@ public final class PartitionWords {
         for (var log : one.logs()) {
             lines.add("broker " + log.broker() + " ends at offset " + log.endOffset()
                     + loss(log, one.logs().getFirst())
-                    + (one.elected().equals(Optional.of(log.broker())) ? "; an unclean election would take it" : ""));
+                    + (one.elected().equals(Optional.of(log.broker())) ? "; an unclean election would choose it" : ""));
         }
         return lines;
     }
@@ -106,9 +108,9 @@ public final class PartitionWords {
         return new FindingText(
                 FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC,
                 one.leads()
-                        ? "nobody can write to " + one.partition() + " or read from it: broker " + one.replica()
-                                + " leads it, and does not serve it"
-                        : "the replica of " + one.partition() + " on broker " + one.replica() + " is not in sync",
+                        ? "Partition " + one.partition() + " is unavailable: its leader, broker " + one.replica()
+                                + ", does not serve it."
+                        : "The replica of " + one.partition() + " on broker " + one.replica() + " is out of sync.",
                 cause(one.trouble()),
                 remedy(one.trouble()),
                 List.of(Commands.weirlog("explain broker", one.replica())),
@@ -117,14 +119,14 @@ public final class PartitionWords {
 
     private static String cause(ReplicaTrouble trouble) {
         return switch (trouble) {
-            case ReplicaTrouble.OutOfService() -> "the broker is out of service";
-            case ReplicaTrouble.Silent() -> "the broker does not answer";
-            case ReplicaTrouble.Opening() -> "its log is being opened";
-            case ReplicaTrouble.Failed(var message) -> "the replica is out of service: " + message;
+            case ReplicaTrouble.OutOfService() -> "The broker is down.";
+            case ReplicaTrouble.Silent() -> "The broker does not answer.";
+            case ReplicaTrouble.Opening() -> "Its log is being opened.";
+            case ReplicaTrouble.Failed(var message) -> "The replica is offline: " + message;
             case ReplicaTrouble.DiskFull(var message) -> message;
             case ReplicaTrouble.Behind(var lag) ->
-                "it lacks " + Words.count(lag.records(), "record") + ", and has not been caught up for "
-                        + Words.time(Duration.ofMillis(lag.millis()));
+                "It is " + Words.count(lag.records(), "record") + " behind, and has not been caught up for "
+                        + Words.time(Duration.ofMillis(lag.millis())) + ".";
             case ReplicaTrouble.Unknown() -> "";
         };
     }
@@ -134,15 +136,15 @@ public final class PartitionWords {
             case ReplicaTrouble.OutOfService(), ReplicaTrouble.Silent() ->
                 "Bring the broker back, or move its partitions to others.";
             case ReplicaTrouble.Opening() ->
-                "Wait. After a crash the end of the log is checked. If it takes long, the disk is slow.";
+                "Wait. After a crash, the log's tail is recovered. If that takes long, the disk is slow.";
             case ReplicaTrouble.Failed(var _) ->
-                "Look for the reason in the log of the broker. If the disk is broken, replace it. Then restart the"
-                        + " broker: it fetches what is missing from the other replicas.";
-            case ReplicaTrouble.DiskFull(var _) -> "Make room on the disk. The replica goes on by itself then.";
+                "Look for the reason in the broker's log. If the disk is broken, replace it. Then restart the"
+                        + " broker: it fetches the missing records from the other replicas.";
+            case ReplicaTrouble.DiskFull(var _) -> "Free disk space. Replication then resumes automatically.";
             case ReplicaTrouble.Behind(var _) ->
-                "After a restart, wait: it gets less. If it does not, the broker's disk, processor or network is too"
-                        + " slow for what it gets.";
-            case ReplicaTrouble.Unknown() -> "Ask again in a moment. If it stays so, look at the log of the broker.";
+                "After a restart, wait for it to catch up. If the lag does not shrink, the broker's disk, CPU or"
+                        + " network is too slow for the load.";
+            case ReplicaTrouble.Unknown() -> "Try again in a moment. If nothing changes, check the broker's log.";
         };
     }
 
@@ -151,13 +153,14 @@ public final class PartitionWords {
         var abortHere = Commands.abortIn(held.partition(), held.producerId());
         return new FindingText(
                 FindingKind.FINDING_KIND_READERS_HELD_BACK,
-                "readers of committed records get no further than offset " + held.startOffset() + " of "
-                        + held.partition(),
-                "a transaction of "
+                "Consumers with read_committed are blocked at offset " + held.startOffset() + " of " + held.partition()
+                        + ".",
+                "A transaction of "
                         + id.map(name -> "transactional id '" + name + "' (producer " + held.producerId() + ")")
                                 .orElse("producer " + held.producerId())
-                        + " is open since there",
-                "It ends by itself after its timeout. If its producer is gone, abort it. If it stays open after an"
+                        + " is open from that offset.",
+                "It is aborted automatically after its timeout. If its producer is gone, abort it. If it stays open"
+                        + " after an"
                         + " unclean election, its marker is lost: abort it in this partition, by its producer id.",
                 id.map(name -> List.of(
                                 Commands.weirlog("explain transaction", name),
@@ -176,24 +179,25 @@ public final class PartitionWords {
 
     private static FindingText appendTimes(PartitionName partition, BrokerId broker, Slowest slowest) {
         var stages = List.of(
-                new Stage("queue", slowest.queue(), "there are more appends than the processors or the disk can take"),
-                new Stage("append", slowest.append(), "the disk is slow, or full of other writes"),
+                new Stage("queue", slowest.queue(), "there are more appends than the CPUs or the disk can handle"),
+                new Stage("append", slowest.append(), "the disk is slow, or busy with other writes"),
                 new Stage(
                         "replicate",
                         slowest.replicate(),
-                        "a sync here or on a follower is slow, or the network between them"),
-                new Stage("respond", slowest.respond(), "the client does not read its answers"));
+                        "a sync on the leader or a follower is slow, or the network between them is"),
+                new Stage("respond", slowest.respond(), "the client does not read its responses"));
         var longest = stages.stream().max(Comparator.comparing(Stage::time)).orElseThrow();
         return new FindingText(
                 FindingKind.FINDING_KIND_APPEND_TIMES,
-                "the slowest append to " + partition + " of the last minutes took " + Words.time(slowest.total())
-                        + (slowest.client().isEmpty() ? "" : ", from " + slowest.client()),
+                "The slowest recent append to " + partition + " took " + Words.time(slowest.total())
+                        + (slowest.client().isEmpty() ? "" : ", from " + slowest.client()) + ".",
                 String.join(
                         ", ",
                         stages.stream()
                                 .map(stage -> stage.name() + " " + Words.time(stage.time()))
                                 .toList()),
-                "Most of it was `" + longest.name() + "`. If that is too long: " + longest.meaning() + ".",
+                "Most of the time was spent in `" + longest.name() + "`. If that is too long: " + longest.meaning()
+                        + ".",
                 List.of(Commands.weirlog("explain broker", broker)),
                 about(partition));
     }

@@ -1,5 +1,6 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.server.config.Units;
 import java.util.List;
 
 /// Reports the space that stray directories take. They harm nothing, so they are notices and not problems.
@@ -14,7 +15,7 @@ public final class StrayNotices {
                 .flatMap(report -> report.vitals().rooms().stream()
                         .filter(room -> room.strayBytes() > 0)
                         .map(room -> "broker %s keeps %s in %s/*.stray*: delete these directories unless you need them"
-                                .formatted(report.broker(), Words.size(room.strayBytes()), room.directory())))
+                                .formatted(report.broker(), Units.showSize(room.strayBytes()), room.directory())))
                 .limit(NAMED_MAX)
                 .toList();
     }

@@ -17,9 +17,9 @@ final class TransactionWords {
             case TransactionFinding.Open(var _, var _, var partitions, var aborted) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_TRANSACTION_OPEN,
-                        "a transaction of '" + id + "' is open: readers of committed records wait at its beginning in "
-                                + Words.partitions(partitions),
-                        "its producer has neither committed nor aborted it: it is at work, hangs, or is gone",
+                        "A transaction of '" + id + "' is open. It blocks read_committed consumers of "
+                                + Words.partitions(partitions) + ".",
+                        "Its producer has neither committed nor aborted it. The producer is busy, hanging, or gone.",
                         aborted.map(time -> "It is aborted in " + Words.time(time) + " at the latest. ")
                                         .orElse("")
                                 + "If the producer is gone, abort it now.",
@@ -28,11 +28,10 @@ final class TransactionWords {
             case TransactionFinding.Ending(var _, var _, var commits, var partitions) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_TRANSACTION_ENDING,
-                        "a transaction of '" + id + "' is " + (commits ? "committed" : "aborted")
-                                + ", and that has not reached all of " + Words.partitions(partitions) + " yet",
-                        "the marker that ends it cannot be written to a partition without a leader, or with too few"
-                                + " replicas in sync",
-                        "Mend these partitions. The rest happens by itself.",
+                        "A transaction of '" + id + "' is " + (commits ? "committed" : "aborted")
+                                + ", but its markers have not reached all of " + Words.partitions(partitions) + " yet.",
+                        "A marker cannot be written to a partition that is offline or has too few in-sync replicas.",
+                        "Repair these partitions. The transaction then completes automatically.",
                         partitions.stream()
                                 .map(PartitionName::topic)
                                 .distinct()
@@ -43,12 +42,12 @@ final class TransactionWords {
             case TransactionFinding.Aborted aborted ->
                 new FindingText(
                         FindingKind.FINDING_KIND_TRANSACTION_ABORTED,
-                        "the last transaction of '" + id + "' was aborted, and not by its producer",
+                        "The last transaction of '" + id + "' was aborted, but not by its producer.",
                         switch (aborted.by()) {
-                            case TRANSACTION_ENDER_TIMEOUT -> "it was open for longer than its timeout";
+                            case TRANSACTION_ENDER_TIMEOUT -> "It was open for longer than its timeout.";
                             case TRANSACTION_ENDER_TAKEOVER ->
-                                "another process has begun to use the same transactional id";
-                            case TRANSACTION_ENDER_OPERATOR -> "somebody has aborted it by hand";
+                                "Another process with the same transactional id fenced its producer.";
+                            case TRANSACTION_ENDER_OPERATOR -> "An operator aborted it.";
                             case TRANSACTION_ENDER_PRODUCER, TRANSACTION_ENDER_UNSPECIFIED, UNRECOGNIZED -> "";
                         },
                         "Its producer has to write the records again in a new transaction. If it takes long, give it a"
@@ -58,7 +57,7 @@ final class TransactionWords {
             case TransactionFinding.NoCoordinator(var _, var message) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_NO_COORDINATOR,
-                        "nobody can answer for transactional id '" + id + "' now",
+                        "The coordinator of transactional id '" + id + "' is not available.",
                         message,
                         "Look at the partitions of __transactions: the leader of one of them coordinates the id.",
                         List.of(Commands.weirlog("explain topic", InternalTopics.TRANSACTIONS)),
@@ -68,15 +67,15 @@ final class TransactionWords {
 
     static String summary(DescribeTransactionResponse transaction) {
         var summary = transaction.getSummary();
-        return "transactional id '" + summary.getTransactionalId() + "' "
+        return "Transactional id '" + summary.getTransactionalId() + "' "
                 + switch (summary.getState()) {
-                    case TRANSACTION_STATE_EMPTY -> "has had no transaction yet";
-                    case TRANSACTION_STATE_OPEN -> "has a transaction open";
-                    case TRANSACTION_STATE_COMMITTING -> "commits its transaction";
-                    case TRANSACTION_STATE_ABORTING -> "aborts its transaction";
-                    case TRANSACTION_STATE_COMMITTED -> "has no transaction open, and has committed the last one";
-                    case TRANSACTION_STATE_ABORTED -> "has no transaction open, and the last one was aborted";
-                    case TRANSACTION_STATE_UNSPECIFIED, UNRECOGNIZED -> "is in a state that this broker does not know";
+                    case TRANSACTION_STATE_EMPTY -> "has had no transaction yet.";
+                    case TRANSACTION_STATE_OPEN -> "has an open transaction.";
+                    case TRANSACTION_STATE_COMMITTING -> "is committing its transaction.";
+                    case TRANSACTION_STATE_ABORTING -> "is aborting its transaction.";
+                    case TRANSACTION_STATE_COMMITTED -> "has no open transaction. The last one was committed.";
+                    case TRANSACTION_STATE_ABORTED -> "has no open transaction. The last one was aborted.";
+                    case TRANSACTION_STATE_UNSPECIFIED, UNRECOGNIZED -> "is in a state that this broker does not know.";
                 };
     }
 }

@@ -51,7 +51,7 @@ public record Voters(List<Integer> all, List<Integer> silent) {
                         .setKind(HealthProblemKind.HEALTH_PROBLEM_KIND_SILENT_CONTROLLERS)
                         .setCount(silent.size())
                         .setMessage(silent.size() + " of " + all.size()
-                                + " controllers do not answer the active one, or are far behind: "
+                                + " controllers are unreachable or far behind: "
                                 + silent.stream().map(id -> "node " + id).collect(Collectors.joining(", ")))
                         .build());
     }

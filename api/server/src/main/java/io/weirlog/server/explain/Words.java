@@ -3,13 +3,11 @@ package io.weirlog.server.explain;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// Says what was found, and what to do about it.
 public final class Words {
     private static final int NAMED_MAX = 5;
-    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");
 
     private Words() {}
 
@@ -41,16 +39,6 @@ public final class Words {
 
     static String count(long count, String one) {
         return count + " " + one + (count == 1 ? "" : "s");
-    }
-
-    static String size(long bytes) {
-        var unit = 0;
-        double size = bytes;
-        while (size >= 1024 && unit < UNITS.size() - 1) {
-            size /= 1024;
-            unit++;
-        }
-        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", size, UNITS.get(unit));
     }
 
     /// Two units at most: what is exact to the second after hours is hard to read.

@@ -57,29 +57,29 @@ class CoordinatedFaultsTest {
                 .addOffsets(offset(2, 60, 900, "b"))
                 .build();
         var explained = Explanations.group(one, List.of(), LATER);
-        assertEquals("group billing is stable, with 0 members, and has 105 records to read", explained.summary());
+        assertEquals("Group billing is stable, with 0 members. Its lag is 105 records.", explained.summary());
         assertEquals(
                 Optional.of(Since.exactly(LATER.minusSeconds(900))),
                 explained.findings().getFirst().since());
         var told = first(explained);
         assertEquals(
-                "group billing is 100 records behind in orders-2, orders-1; the first of them has waited for 15 min 0"
-                        + " s",
+                "Group billing is 100 records behind in orders-2, orders-1; the oldest unread record has waited for"
+                        + " 15 min 0 s.",
                 told.what());
-        assertTrue(told.cause().startsWith("only partitions of member b are behind"), told::cause);
+        assertTrue(told.cause().startsWith("Only partitions of member b are lagging"), told::cause);
 
         var all = group(GroupState.GROUP_STATE_STABLE)
                 .addOffsets(offset(0, 50, 600, "a"))
                 .addOffsets(offset(1, 40, 700, "b"))
                 .build();
         assertEquals(
-                "the members read more slowly than others write",
+                "The members consume more slowly than the producers write.",
                 first(Explanations.group(all, List.of(), LATER)).cause());
         var nobody = group(GroupState.GROUP_STATE_STABLE)
                 .addOffsets(offset(0, 50, 600, ""))
                 .build();
         assertEquals(
-                "nobody reads these partitions",
+                "No member is assigned to these partitions.",
                 first(Explanations.group(nobody, List.of(), LATER)).cause());
     }
 
@@ -116,7 +116,7 @@ class CoordinatedFaultsTest {
                 Optional.of(Since.exactly(LATER.minusSeconds(42))),
                 explained.findings().getFirst().since());
         var told = first(explained);
-        assertEquals("member a has not let go of orders-2, orders-3: b waits for that", told.what());
+        assertEquals("Member a has not released orders-2, orders-3: b is waiting.", told.what());
         assertTrue(told.cause().contains("30 s ago"), told::cause);
         assertTrue(told.remedy().contains("in 18 s at the latest"), told::remedy);
     }
@@ -132,9 +132,9 @@ class CoordinatedFaultsTest {
                         .setEndsWithin(seconds(55)))
                 .build();
         var told = first(Explanations.group(joining, List.of(), LATER));
-        assertEquals("group billing shares out its partitions anew, and waits for a", told.what());
+        assertEquals("Group billing is rebalancing, and is waiting for a.", told.what());
         assertEquals("member c joins", told.cause());
-        assertEquals("Wait: it goes on in 55 s at the latest.", told.remedy());
+        assertEquals("Wait: the rebalance continues in 55 s at the latest.", told.remedy());
     }
 
     private static DescribeTransactionResponse.Builder transaction(TransactionState state) {
@@ -164,7 +164,7 @@ class CoordinatedFaultsTest {
                 .setLastEndedBy(TransactionEnder.TRANSACTION_ENDER_TIMEOUT)
                 .build();
         var told = first(Explanations.transaction(aborted, List.of()));
-        assertEquals("it was open for longer than its timeout", told.cause());
+        assertEquals("It was open for longer than its timeout.", told.cause());
         assertEquals(List.of("weirlog transaction describe 'pay roll'"), told.commands());
         var byProducer = transaction(TransactionState.TRANSACTION_STATE_ABORTED)
                 .setLastEndedBy(TransactionEnder.TRANSACTION_ENDER_PRODUCER)

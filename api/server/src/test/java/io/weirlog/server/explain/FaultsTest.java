@@ -52,7 +52,7 @@ class FaultsTest {
     void nothingIsFoundWhereNothingIsWrong() {
         scene.says(ONE, WELL).says(TWO, WELL).says(THREE, WELL);
         var explained = Explanations.partition(scene.snapshot(), ORDERS);
-        assertEquals("orders-0 is led by broker 1; 3 of 3 replicas in sync", explained.summary());
+        assertEquals("Partition orders-0 is led by broker 1; 3 of 3 replicas in sync.", explained.summary());
         assertEquals(List.of(), explained.findings());
         var cluster = Explanations.cluster(scene.snapshot(), List.of(), 0, LATER);
         assertEquals(List.of(), cluster.findings());
@@ -65,7 +65,7 @@ class FaultsTest {
     void aPartitionIsOfflineSinceItsLastCompleteReplicaIsAway() {
         scene.becomes(Optional.of(TWO), TWO).becomes(Optional.empty(), TWO).outOfService(TWO);
         var told = first(Explanations.partition(scene.snapshot(), ORDERS), FindingKind.FINDING_KIND_NO_LEADER);
-        assertSays("only broker 2 has all its records, and is out of service", told.cause());
+        assertSays("Only broker 2 has all records, and it is down.", told.cause());
         assertEquals(List.of("weirlog topic elect-leaders orders --partition 0 --unclean"), told.commands());
         assertEquals(Map.of("topic", "orders", "partition", "0"), told.about());
     }
@@ -148,7 +148,7 @@ class FaultsTest {
                 .says(THREE, WELL);
         var told =
                 first(Explanations.partition(scene.snapshot(), ORDERS), FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC);
-        assertEquals("it lacks 3012 records, and has not been caught up for 2 min 5 s", told.cause());
+        assertEquals("It is 3012 records behind, and has not been caught up for 2 min 5 s.", told.cause());
     }
 
     @Test
@@ -156,9 +156,9 @@ class FaultsTest {
         scene.becomes(Optional.of(ONE), ONE).outOfService(TWO).silent(THREE).says(ONE, WELL);
         var explained = Explanations.append(scene.snapshot(), ORDERS);
         var told = first(explained, FindingKind.FINDING_KIND_TOO_FEW_IN_SYNC);
-        assertEquals("1 replica in sync, min.insync.replicas is 2", told.cause());
+        assertEquals("It has 1 replica in sync, but min.insync.replicas is 2.", told.cause());
         assertEquals(
-                List.of("the broker is out of service", "the broker does not answer"),
+                List.of("The broker is down.", "The broker does not answer."),
                 explained.findings().stream()
                         .skip(1)
                         .map(finding -> Words.of(finding).cause())
@@ -175,10 +175,10 @@ class FaultsTest {
         assertSays("should not be stopped now", explained.summary());
         var needed = Words.of(explained.findings().getFirst());
         assertEquals(FindingKind.FINDING_KIND_BROKER_NEEDED, needed.kind());
-        assertSays("too few replicas would be in sync of orders-0", needed.cause());
+        assertSays("would fall below min.insync.replicas: orders-0", needed.cause());
         var why = Words.of(explained.findings().getLast());
         assertSays("on broker 3", why.what());
-        assertEquals("the broker is out of service", why.cause());
+        assertEquals("The broker is down.", why.cause());
     }
 
     @Test
@@ -207,7 +207,7 @@ class FaultsTest {
         assertEquals("RECORD_TOO_LARGE", told.about().get("reason"));
         var times = Words.of(explained.findings().getLast());
         assertEquals("queue 4 ms, append 2 ms, replicate 1621 ms, respond 3 ms", times.cause());
-        assertSays("Most of it was `replicate`", times.remedy());
+        assertSays("Most of the time was spent in `replicate`", times.remedy());
     }
 
     @Test
@@ -290,7 +290,7 @@ class FaultsTest {
                 told.stream().map(FindingText::kind).toList());
         assertSays("9.0 GiB of 100.0 GiB left", told.getFirst().what());
         assertEquals(
-                "the largest topics there are orders with 40.0 GiB",
+                "The largest topics there are orders with 40.0 GiB.",
                 told.getFirst().cause());
         assertSays("enough for 23 h", told.get(1).what());
         assertEquals(
@@ -308,7 +308,7 @@ class FaultsTest {
         assertEquals(FindingKind.FINDING_KIND_BROKER_RESTARTS, told.getFirst().kind());
         assertEquals("2", told.getFirst().about().get("broker_id"));
         assertEquals(
-                "the nodes run several versions: 0.2.0 on 1, 3; 0.3.0 on 2",
+                "The nodes run different versions: 0.2.0 on 1, 3; 0.3.0 on 2.",
                 told.getLast().what());
     }
 }

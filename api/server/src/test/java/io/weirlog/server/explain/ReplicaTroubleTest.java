@@ -45,7 +45,7 @@ class ReplicaTroubleTest {
                 .says(THREE, out(End.ROOM, "its disk is full: it goes on once there is room"));
         var told = found().getFirst();
         assertEquals("its disk is full: it goes on once there is room", told.cause());
-        assertEquals("Make room on the disk. The replica goes on by itself then.", told.remedy());
+        assertEquals("Free disk space. Replication then resumes automatically.", told.remedy());
     }
 
     /// As each replica of a new topic does.
@@ -59,7 +59,7 @@ class ReplicaTroubleTest {
     void aLeaderThatOpensItsLogKeepsAllWaiting() {
         scene.says(ONE, out(End.OPENING, "its log is being opened"));
         var told = found().getFirst();
-        assertTrue(told.what().startsWith("nobody can write to orders-0"), told::what);
+        assertTrue(told.what().startsWith("Partition orders-0 is unavailable"), told::what);
         assertTrue(told.remedy().startsWith("Wait."), told::remedy);
     }
 
@@ -68,8 +68,8 @@ class ReplicaTroubleTest {
     void aLeaderThatDoesNotAnswerIsTold() {
         scene.silent(ONE);
         var told = found().getFirst();
-        assertTrue(told.what().startsWith("nobody can write to orders-0"), told::what);
-        assertEquals("the broker does not answer", told.cause());
+        assertTrue(told.what().startsWith("Partition orders-0 is unavailable"), told::what);
+        assertEquals("The broker does not answer.", told.cause());
         assertEquals(
                 told,
                 Words.of(
@@ -83,7 +83,7 @@ class ReplicaTroubleTest {
     void aLeaderIsReplacedWhileTheOthersAreAsked() {
         scene.silent(ONE).becomes(Optional.of(TWO), TWO, THREE).outOfService(ONE);
         assertEquals(
-                List.of("the broker is out of service"),
+                List.of("The broker is down."),
                 found().stream().map(FindingText::cause).toList());
         assertEquals(
                 List.of(FindingKind.FINDING_KIND_BROKER_OUT_OF_SERVICE),
@@ -97,9 +97,9 @@ class ReplicaTroubleTest {
     void aBrokerOfTheFormerVersionIsNotSaidToBeWell() {
         scene.says(TWO, out(End.OPENING, "its log is being opened"));
         var former = Explanations.broker(scene.snapshot(), ONE, List.of(), 0, LATER);
-        assertTrue(former.summary().endsWith("its version may be older"), former::summary);
+        assertTrue(former.summary().endsWith("it may run an older version."), former::summary);
         var newer = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER);
-        assertTrue(newer.summary().endsWith("can be stopped now"), newer::summary);
+        assertTrue(newer.summary().endsWith("can be stopped now."), newer::summary);
     }
 
     /// The controllers leave the leadership where the records are.
@@ -107,8 +107,8 @@ class ReplicaTroubleTest {
     void theOnlyReplicaIsOnALostDisk() {
         scene.becomes(Optional.of(ONE), ONE).says(ONE, out(End.REPAIR, "its data directory has failed"));
         var told = found().getFirst();
-        assertTrue(told.what().contains("broker 1 leads it, and does not serve it"), told::what);
-        assertEquals("the replica is out of service: its data directory has failed", told.cause());
+        assertTrue(told.what().contains("its leader, broker 1, does not serve it"), told::what);
+        assertEquals("The replica is offline: its data directory has failed", told.cause());
     }
 
     /// Records have the times that their producer gives them, also such that have not come yet.

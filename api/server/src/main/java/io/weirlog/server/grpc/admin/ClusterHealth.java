@@ -46,7 +46,7 @@ final class ClusterHealth {
             health.add(
                     HealthProblemKind.HEALTH_PROBLEM_KIND_NO_ACTIVE_CONTROLLER,
                     1,
-                    "no controller leads: nothing of the metadata can be changed");
+                    "no active controller: the metadata cannot be changed");
         }
         health.addLeaderless();
         health.addReported();
@@ -71,8 +71,8 @@ final class ClusterHealth {
     private void addReported() {
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FAILED_DIRECTORIES,
-                "data directory is out of service",
-                "data directories are out of service",
+                "data directory is offline",
+                "data directories are offline",
                 found(ClusterFinding.DirectoryFailed.class, one -> "broker " + one.broker() + ": " + one.directory()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_LATE_DIRECTORIES,
@@ -81,8 +81,8 @@ final class ClusterHealth {
                 found(ClusterFinding.DirectoryLate.class, one -> "broker " + one.broker() + ": " + one.directory()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FULL_DIRECTORIES,
-                "data directory takes no appends, since no more than disk.reserve is left",
-                "data directories take no appends, since no more than disk.reserve is left",
+                "data directory is full (down to disk.reserve) and refuses appends",
+                "data directories are full (down to disk.reserve) and refuse appends",
                 found(ClusterFinding.DirectoryFull.class, one -> "broker " + one.broker() + ": " + one.directory()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_LOADING_GROUPS,
@@ -100,8 +100,8 @@ final class ClusterHealth {
                                 + " s"));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_SILENT_BROKERS,
-                "broker is in service, but did not say how it is doing",
-                "brokers are in service, but did not say how they are doing",
+                "broker is not fenced, but did not report its status",
+                "brokers are not fenced, but did not report their status",
                 found(ClusterFinding.Silent.class, one -> "broker " + one.broker()));
     }
 
@@ -125,13 +125,13 @@ final class ClusterHealth {
                 damaged.stream().limit(EXPLAINED_MAX).map(DamageWords::line).toList());
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FLAPPING_REPLICAS,
-                "broker has replicas that leave the in-sync sets and join them again and again",
-                "brokers have replicas that leave the in-sync sets and join them again and again",
+                "broker has replicas that repeatedly fall out of sync",
+                "brokers have replicas that repeatedly fall out of sync",
                 found(ClusterFinding.ReplicasFlap.class, one -> "broker " + one.broker() + " with " + one.replicas()));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_UNDER_REPLICATED_PARTITIONS,
-                "partition has replicas that are not in sync",
-                "partitions have replicas that are not in sync",
+                "partition is under-replicated",
+                "partitions are under-replicated",
                 partitions(snapshot.image(), PartitionCauses::isUnderReplicated));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_INCOMPLETE_INTERNAL_TOPICS,
@@ -142,8 +142,8 @@ final class ClusterHealth {
                         .toList());
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FENCED_BROKERS,
-                "broker is out of service",
-                "brokers are out of service",
+                "broker is down",
+                "brokers are down",
                 found(ClusterFinding.OutOfService.class, one -> "broker " + one.broker()));
     }
 

@@ -57,11 +57,11 @@ class ClusterHealthTest {
         var answers = new BrokerReports.Answers(List.of(troubled, starting), List.of(new BrokerId(3)));
         assertEquals(
                 List.of(
-                        "1 data directory is out of service: broker 1: /data/b: Input/output error",
-                        "1 data directory takes no appends, since no more than disk.reserve is left: broker 1:"
-                                + " /data/a",
-                        "1 broker does not serve all consumer groups yet: broker 1: 3 partitions of __offsets, for 70 s",
-                        "1 broker is in service, but did not say how it is doing: broker 3"),
+                        "1 data directory is offline: broker 1: /data/b: Input/output error",
+                        "1 data directory is full (down to disk.reserve) and refuses appends: broker 1:" + " /data/a",
+                        "1 broker does not serve all consumer groups yet: broker 1: 3 partitions of __offsets, for"
+                                + " 70 s",
+                        "1 broker is not fenced, but did not report its status: broker 3"),
                 messages(answers));
     }
 
@@ -79,8 +79,7 @@ class ClusterHealthTest {
         change(partition(++epoch, ONE));
         change(partition(++epoch, ONE, TWO));
         assertEquals(
-                List.of("1 broker has replicas that leave the in-sync sets and join them again and again: broker 2"
-                        + " with 1"),
+                List.of("1 broker has replicas that repeatedly fall out of sync: broker 2" + " with 1"),
                 messages(nobody));
         nowNanos.addAndGet(FlappingReplicas.WINDOW.toNanos() + 1);
         assertEquals(List.of(), messages(nobody));

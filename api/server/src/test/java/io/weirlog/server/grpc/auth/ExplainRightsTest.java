@@ -150,6 +150,6 @@ class ExplainRightsTest {
                 explain(node.as("bob"), ExplainRequest.newBuilder().setGroupId("workers")),
                 FindingKind.FINDING_KIND_REVOCATION_PENDING);
         assertFalse(pending.toString().contains("secret"), pending::toString);
-        assertTrue(pending.getWhat().contains("has not let go of its partitions"), pending::toString);
+        assertTrue(pending.getWhat().contains("has not released its partitions"), pending::toString);
     }
 }

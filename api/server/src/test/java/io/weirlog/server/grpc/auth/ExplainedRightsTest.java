@@ -56,10 +56,10 @@ class ExplainedRightsTest {
             assertFalse(access(node, "bob", "orders").getAllowed());
 
             assertEquals(
-                    "it is allowed: admin may do everything (auth.super.users)",
+                    "Allowed: admin is a super user (auth.super.users).",
                     summary(node, BrokerAuthenticator.ADMIN, "orders"));
-            assertTrue(summary(node, "ann", "__offsets").startsWith("it is denied: "));
-            assertEquals("it is denied", summary(node, "bob", "orders"));
+            assertTrue(summary(node, "ann", "__offsets").startsWith("Denied: "));
+            assertEquals("Denied.", summary(node, "bob", "orders"));
         }
     }
 

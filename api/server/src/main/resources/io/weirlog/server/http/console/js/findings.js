@@ -42,7 +42,7 @@ const explanation = fine => ({summary, findings: list = [], left_out: left}) => 
   ? fine && div({class: 'notice good', role: 'status'}, strong(fine), ': ', summary)
   // Only their number is read aloud when it changes: how long it has been so changes all the time.
   : div({class: 'notice bad'}, strong({role: 'status'}, plural(list.length + left, 'finding')), findings(list),
-    left > 0 && p(`${left} more are left out.`));
+    left > 0 && p(`${left} more are not shown.`));
 
 /** Asks the broker again and again; `fine` is said where nothing is wrong, or nothing is said. */
 export const why = (fine, ...subject) =>
@@ -52,5 +52,5 @@ export const why = (fine, ...subject) =>
 export const tell = (title, ...subjects) => act({title, plan: async () => {
   const told = await Promise.all(subjects.map(subject => explain(...subject)));
   const known = new Map(told.flatMap(one => one.findings).map(one => [one.what, one]));
-  return div(p(told[0].summary), known.size > 0 ? findings([...known.values()]) : p({class: 'faint'}, 'Nothing is wrong with it.'));
+  return div(p(told[0].summary), known.size > 0 ? findings([...known.values()]) : p({class: 'faint'}, 'No problems found.'));
 }});

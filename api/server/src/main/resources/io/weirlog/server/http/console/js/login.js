@@ -22,6 +22,6 @@ export class Login extends Component {
       this.field('password', 'Password', {type: 'password', autocomplete: 'current-password'}),
       this.field('token', 'Or a token', {type: 'password', autocomplete: 'off', hint: 'From the command “weirlog token create”.'}),
       div({class: 'actions'}, button({class: 'main'}, 'Log in')),
-      small({class: 'faint'}, 'It is kept in this tab only.'));
+      small({class: 'faint'}, 'The login is kept in this tab only.'));
   }
 }

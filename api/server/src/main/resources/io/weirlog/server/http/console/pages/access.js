@@ -53,9 +53,9 @@ class Question extends Component {
     ...values.map(value => option({value, selected: value === this.state[name]}, word(value, '')))));
 
   render(_, {type, answer, error}) {
-    return section(h2('May somebody?'),
+    return section(h2('Check access'),
       form({class: 'filters', onSubmit: this.ask}, this.text('principal', 'User'), this.choice('operation', 'Operation', OPERATIONS),
-        this.choice('type', 'On', TYPES), type !== 'CLUSTER' && this.text('resource', 'Name'), button({class: 'main'}, 'Ask')),
+        this.choice('type', 'Resource', TYPES), type !== 'CLUSTER' && this.text('resource', 'Name'), button({class: 'main'}, 'Check')),
       error && problem(error),
       answer && div({class: answer.allowed ? 'notice good' : 'notice bad', role: 'status'}, findings([{
         what: answer.allowed ? 'Allowed' : 'Denied',
@@ -75,18 +75,18 @@ export const access = () => div(
     {title: 'Passwords', cell: one => (one.mechanisms ?? []).map(each => word(each, 'PASSWORD_MECHANISM_')).join(', ')},
   ]),
   list('Rules', 'ListRules', 'rules', inWords, [
-    {title: 'Who', cell: rule => rule.principal === '*' ? 'everybody' : rule.principal},
-    {title: 'May', cell: rule => [rule.deny && span({class: 'tag bad'}, 'not'), ' ', operation(rule)]},
-    {title: 'On', cell: resource},
+    {title: 'User', cell: rule => rule.principal === '*' ? 'everybody' : rule.principal},
+    {title: 'Operation', cell: rule => [rule.deny && span({class: 'tag bad'}, 'deny'), ' ', operation(rule)]},
+    {title: 'Resource', cell: resource},
     {title: 'From', cell: rule => rule.host || 'anywhere', wide: true},
   ]),
   list('Tokens', 'ListTokens', 'tokens', one => one.id, [
     {title: 'Token', cell: one => code(one.id)},
     {title: 'User', cell: one => one.user},
-    {title: 'For', cell: one => one.description ?? '', wide: true},
-    {title: 'Ends', cell: one => time(one.expire_time)},
+    {title: 'Description', cell: one => one.description ?? '', wide: true},
+    {title: 'Expires', cell: one => time(one.expire_time)},
   ]),
   list('Quotas', 'ListQuotas', 'quotas', subject, [
-    {title: 'For', cell: subject},
+    {title: 'Subject', cell: subject},
     {title: 'Limits', cell: one => Object.entries(one.limits ?? {}).map(([key, value]) => `${key} ${value}`).join(', ')},
   ]));

@@ -33,7 +33,7 @@ const traffic = ({sum = {}, total = 0}) => {
 const part = (title, ...content) => section(h2(title), ...content);
 
 const state = broker => broker.draining ? span({class: 'tag warn'}, 'draining')
-  : broker.fenced ? span({class: 'tag bad'}, 'out of service') : span({class: 'tag good'}, 'in service');
+  : broker.fenced ? span({class: 'tag bad'}, 'fenced') : span({class: 'tag good'}, 'online');
 
 const explained = ({broker_id: id = 0}) => button({type: 'button', class: 'plain', 'aria-label': `Explain broker ${id}`,
   onClick: () => tell(`Broker ${id}`, ['broker', id])}, String(id));
@@ -49,8 +49,8 @@ const brokers = (cluster, versions, reload) => table({
     {title: 'Replicas', cell: broker => count(broker.replicas), number: true, wide: true},
     {title: 'Version', cell: broker => versions.get(broker.broker_id ?? 0), wide: true},
     serves('ClusterService/DrainBroker') && {title: '', cell: broker => button({
-      type: 'button', 'aria-label': (broker.draining ? 'Take back broker ' : 'Move leaders away from broker ') + (broker.broker_id ?? 0),
-      onClick: () => drain(broker, reload)}, broker.draining ? 'Take back' : 'Move leaders away')},
+      type: 'button', 'aria-label': (broker.draining ? 'Stop draining broker ' : 'Move leaders away from broker ') + (broker.broker_id ?? 0),
+      onClick: () => drain(broker, reload)}, broker.draining ? 'Stop draining' : 'Move leaders away')},
   ],
 });
 
@@ -99,7 +99,7 @@ class Nodes extends Component {
 
 const untilFull = disk => disk.failure ? span({class: 'tag bad'}, disk.failure)
   : disk.full ? span({class: 'tag bad'}, 'full')
-    : disk.hours_to_full === undefined ? span({class: 'faint'}, 'does not fill')
+    : disk.hours_to_full === undefined ? span({class: 'faint'}, 'not filling')
       : span({class: disk.hours_to_full < 24 ? 'tag warn' : ''}, duration(disk.hours_to_full * 3600));
 
 const used = disk => {
@@ -118,7 +118,7 @@ const disks = ({directories = [], silent_brokers = []}) => div(
       {title: 'Broker', cell: disk => disk.broker_id ?? 0},
       {title: 'Data directory', cell: disk => disk.path, class: 'path'},
       {title: 'Used', cell: used, wide: true},
-      {title: 'Left', cell: disk => disk.failure ? '–' : bytes(disk.usable_bytes), number: true},
+      {title: 'Free', cell: disk => disk.failure ? '–' : bytes(disk.usable_bytes), number: true},
       {title: 'Full in', cell: untilFull},
       {title: 'Scrubbed', cell: disk => disk.scrub_time ? ago(disk.scrub_time) : span({class: 'faint'}, 'not yet'),
         wide: true},

@@ -8,7 +8,7 @@ import {table} from '../js/table.js';
 const SHOWN_MAX = 200;
 
 const PLACES = [['earliest', 'the beginning'], ['latest', 'the end'], ['time', 'a time'], ['offset', 'an offset'],
-  ['shift', 'further or back by records']];
+  ['shift', 'forward or back by records']];
 
 const target = ({to, at, offset, by}) => ({
   earliest: () => ({position: {earliest: {}}}),
@@ -28,7 +28,7 @@ const planned = results => div(
   table({label: 'Plan', rows: results.slice(0, SHOWN_MAX), key: one => one.partition, columns: [
     {title: 'Partition', cell: one => `${one.topic}-${one.partition ?? 0}`},
     {title: 'Next offset now', cell: one => one.old_offset === undefined ? '–' : count(one.old_offset), number: true},
-    {title: 'Then', cell: one => one.problem ? one.problem.message : count(one.new_offset), number: true},
+    {title: 'After', cell: one => one.problem ? one.problem.message : count(one.new_offset), number: true},
   ]}));
 
 /** group: absent for a new one, which begins there once it has members */
@@ -40,7 +40,7 @@ export const seek = (group, after) => {
     initial: {name: group?.group_id ?? '', topic: topics[0] ?? '', partition: '', to: 'earliest', at: '', offset: '', by: '-100'},
     fields: (values, set) => div(
       !group && field('Name', values.name, name => set({name}), {required: true, autofocus: true,
-        hint: 'As consumers give it. One that joins without this begins as it is configured.'}),
+        hint: 'The group id that consumers use. Without offsets, they start as they are configured.'}),
       field('Topic', values.topic, topic => set({topic}), {required: true}),
       field('Partition', values.partition, partition => set({partition}), {inputMode: 'numeric', pattern: '[0-9]*', hint: 'Empty: all.'}),
       choice('Go to', values.to, to => set({to}), PLACES),
@@ -56,7 +56,7 @@ export const seek = (group, after) => {
       if (failed.length > 0) {
         throw new Error(`${plural(failed.length, 'partition')} of ${results.length} could not be moved: ${failed[0].problem.message}`);
       }
-      return group ? `${plural(results.length, 'partition')} moved.` : `${values.name.trim()} is there.`;
+      return group ? `${plural(results.length, 'partition')} moved.` : `${values.name.trim()} was created.`;
     },
     after,
   });
@@ -68,7 +68,7 @@ export const deleteGroup = group => act({
   danger: true,
   plan: async () => {
     await rpc('GroupsService/DeleteGroup', {group_id: group.group_id, validate_only: true});
-    return p({class: 'notice bad'}, 'The group and all its offsets are deleted. Consumers that come again begin as configured (',
+    return p({class: 'notice bad'}, 'The group and all its offsets are deleted. Consumers that rejoin start as configured (',
       code('auto.offset.reset'), ').');
   },
   apply: async () => {

@@ -33,8 +33,8 @@ function held(topics = []) {
 
 const memberColumns = [
   {title: 'Member', cell: one => one.instance_id || one.subscription?.client_id || one.member_id},
-  {title: 'Holds', cell: one => held(one.assigned), class: 'text'},
-  {title: 'Releasing', cell: one => one.revoking?.length ? span({class: 'tag warn'}, held(one.revoking)) : '', wide: true},
+  {title: 'Assigned', cell: one => held(one.assigned), class: 'text'},
+  {title: 'Revoking', cell: one => one.revoking?.length ? span({class: 'tag warn'}, held(one.revoking)) : '', wide: true},
   {title: 'Last contact', cell: one => duration(seconds(one.silent_for) ?? 0) + ' ago', number: true, wide: true},
   {title: 'Id', cell: one => span({class: 'faint'}, one.member_id), wide: true, class: 'path'},
 ];
@@ -46,7 +46,7 @@ const offsetColumns = names => [
   {title: 'End', cell: one => one.high_watermark === undefined ? '–' : count(one.high_watermark), number: true, wide: true},
   {title: 'Lag', cell: one => one.lag_records === undefined ? '–' : count(one.lag_records), number: true},
   {title: 'Behind by', cell: one => one.lag_age === undefined ? '–' : duration(seconds(one.lag_age)), number: true},
-  {title: 'Held by', cell: one => names.get(one.member_id) ?? '', wide: true},
+  {title: 'Member', cell: one => names.get(one.member_id) ?? '', wide: true},
 ];
 
 class Group extends Component {
@@ -71,7 +71,7 @@ class Group extends Component {
       div({class: 'pair'},
         h(Chart, {title: 'Lag in records', lines: ['records'], data: [lines[0], lines[1]], show: count}),
         h(Chart, {title: 'Lag in time', lines: ['behind by'], data: [lines[0], lines[2]], show: duration})),
-      section(h2('Members'), members.length === 0 ? p({class: 'faint'}, 'Nobody is in the group now.')
+      section(h2('Members'), members.length === 0 ? p({class: 'faint'}, 'The group has no members.')
         : table({label: 'Members', rows: members.slice(0, PAGE), key: one => one.member_id, columns: memberColumns}),
       members.length > PAGE && p({class: 'faint'}, `The first ${PAGE} of ${count(members.length)}.`)),
       section(

@@ -23,8 +23,8 @@ export const drain = (broker, after) => {
   const id = broker.broker_id ?? 0;
   const cancel = broker.draining;
   act({
-    title: cancel ? `Take back broker ${id}` : `Move leaders away from broker ${id}`,
-    verb: cancel ? 'Take back' : 'Move them',
+    title: cancel ? `Stop draining broker ${id}` : `Move leaders away from broker ${id}`,
+    verb: cancel ? 'Stop draining' : 'Move them',
     plan: async () => {
       if (cancel) {
         return p(`Broker ${id} may lead partitions again.`);
@@ -33,12 +33,12 @@ export const drain = (broker, after) => {
         [rpc('ClusterService/CheckStop', {broker_id: id}), explain('broker', id)]);
       return div(
         p('Partitions that get another leader: ', strong(count(check.leaderships_to_move)),
-          `. Broker ${id} goes on following, and leads none until it is taken back.`),
+          `. Broker ${id} remains a follower, and leads no partition until you stop draining it.`),
         list.length > 0 && findings(list));
     },
     apply: async () => {
       await rpc('ClusterService/DrainBroker', {broker_id: id, cancel});
-      return cancel ? `Broker ${id} is back.` : `The leaders are moving away from broker ${id}.`;
+      return cancel ? `Broker ${id} can lead partitions again.` : `The leaders are moving away from broker ${id}.`;
     },
     after,
   });
@@ -53,12 +53,12 @@ export const restoreLeaders = (name, after) => {
     plan: async () => {
       const {topic} = await rpc('AdminService/DescribeTopic', {name});
       moved = topic.partitions.filter(one => one.leader && (one.leader.broker_id ?? 0) !== one.replicas[0]);
-      return moved.length === 0 ? 'Every partition is led by its preferred broker, or has no leader: nothing is to be moved.' : div(
-        p('Partitions that get back their preferred leader, where that is in sync: ', strong(count(moved.length))),
+      return moved.length === 0 ? 'Every partition is led by its preferred broker, or has no leader: there is nothing to move.' : div(
+        p('Partitions that return to their preferred leader, if it is in sync: ', strong(count(moved.length))),
         table({label: 'Plan', rows: moved.slice(0, SHOWN_MAX), key: one => one.partition, columns: [
           {title: 'Partition', cell: one => one.partition ?? 0},
           {title: 'Leader now', cell: one => one.leader.broker_id ?? 0},
-          {title: 'Then', cell: one => one.replicas[0]},
+          {title: 'After', cell: one => one.replicas[0]},
         ]}));
     },
     apply: async () => {
@@ -82,18 +82,18 @@ export const spread = (name, after) => {
       const {brokers = []} = await rpc('ClusterService/DescribeCluster');
       const ids = brokers.filter(one => !one.fenced && !one.draining).map(one => one.broker_id ?? 0);
       moves = (await rpc('AdminService/PlanReassignment', {topic: {name, broker_ids: ids}})).moves ?? [];
-      return moves.length === 0 ? 'The replicas are spread evenly already: nothing is to be moved.' : div(
-        p('Partitions that move: ', strong(count(moves.length)), '. Their records are copied first; clients notice nothing.'),
+      return moves.length === 0 ? 'The replicas are spread evenly already: there is nothing to move.' : div(
+        p('Partitions that move: ', strong(count(moves.length)), '. Their records are copied first; clients are not affected.'),
         table({label: 'Plan', rows: moves.slice(0, SHOWN_MAX), key: one => one.partition, columns: [
           {title: 'Partition', cell: one => one.partition ?? 0},
           {title: 'Replicas now', cell: one => one.current.broker_ids.join(', ')},
-          {title: 'Then', cell: one => one.target.broker_ids.join(', ')},
+          {title: 'After', cell: one => one.target.broker_ids.join(', ')},
         ]}));
     },
     apply: async () => {
       await inParts(moves.map(({topic, partition, target}) => ({topic, partition, target})), part =>
         rpc('AdminService/AlterReassignments', {moves: part, only_settled: true}));
-      return 'The partitions are moving: the list shows where to.';
+      return 'The partitions are moving: the list shows their target brokers.';
     },
     after,
   });

@@ -205,12 +205,12 @@ export class Records extends Component {
 
   status({busy, live, end, records, scanned, unread = [], leftOut}) {
     return div({class: 'summary', role: 'status'},
-      span(live ? 'Following: new records appear on top.' : busy ? `Searching: ${count(scanned)} looked at …`
-        : `${plural(records.length, 'record')} of ${count(scanned)} looked at.`),
-      leftOut > 0 && span({class: 'tag warn'}, `${plural(leftOut, 'partition')} left out: name them above`),
+      span(live ? 'Following: new records appear on top.' : busy ? `Searching: ${count(scanned)} scanned …`
+        : `${plural(records.length, 'record')} of ${count(scanned)} scanned.`),
+      leftOut > 0 && span({class: 'tag warn'}, `${plural(leftOut, 'partition')} not searched: name them above`),
       ...unread.map(([partition, error]) => span({class: 'tag bad'}, `Partition ${partition}: ${error.message}`)),
       busy && !live && button({type: 'button', onClick: this.pause}, 'Stop'),
-      !busy && !end && button({type: 'button', onClick: this.look}, 'Search on'));
+      !busy && !end && button({type: 'button', onClick: this.look}, 'Continue searching'));
   }
 
   render(_, state) {

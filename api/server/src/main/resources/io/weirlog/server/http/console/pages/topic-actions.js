@@ -25,22 +25,22 @@ export const createTopic = after => {
       field('Name', values.name, name => set({name}), {required: true, autofocus: true, pattern: '[A-Za-z0-9._\\-]+',
         hint: 'Letters, digits, dots, dashes and underscores.'}),
       field('Partitions', values.partitions, partitions => set({partitions}), {inputMode: 'numeric', pattern: '[0-9]*',
-        hint: 'Empty: as the broker is configured. There can be more later, never fewer.'}),
+        hint: 'Empty: the broker’s default. You can add partitions later, but not remove them.'}),
       field('Replicas', values.replicas, replicas => set({replicas}), {inputMode: 'numeric', pattern: '[0-9]*',
         hint: 'Empty: 3, or as many as there are brokers.'}),
       area('Configs', values.configs, text => set({configs: text}), {rows: 3, placeholder: 'retention.ms=86400000',
-        hint: 'One a line. All that a topic can have are in the tab “Configs” of each topic.'})),
+        hint: 'One per line. Each topic’s “Configs” tab lists all configs.'})),
     plan: async values => {
       const asked = request(values);
       await rpc('AdminService/CreateTopic', {...asked, validate_only: true});
       return div(p('Topic ', strong(asked.name), ' is created with ',
-        asked.partitions ? plural(asked.partitions, 'partition') : 'the usual number of partitions', ' and ',
-        asked.replication_factor ? plural(asked.replication_factor, 'replica') : 'the usual number of replicas', '.'),
+        asked.partitions ? plural(asked.partitions, 'partition') : 'the default number of partitions', ' and ',
+        asked.replication_factor ? plural(asked.replication_factor, 'replica') : 'the default number of replicas', '.'),
       ...Object.entries(asked.configs).map(([key, value]) => p(code(`${key}=${value}`))));
     },
     apply: async values => {
       const {topic} = await rpc('AdminService/CreateTopic', request(values));
-      return `Topic ${topic.name} is there, with ${plural(topic.partitions.length, 'partition')}.`;
+      return `Topic ${topic.name} was created with ${plural(topic.partitions.length, 'partition')}.`;
     },
     after,
   });
@@ -54,18 +54,18 @@ export const alterConfig = (topic, config, known, after) => act({
   fields: (values, set) => div(
     p(known?.description),
     field('Value', values.value, value => set({value}), {autofocus: true,
-      hint: `It takes ${known?.allowed ?? 'text'}. Empty: the default, ${known?.default_value ?? 'as new topics have it'}.`})),
+      hint: `It takes ${known?.allowed ?? 'text'}. Empty: the default, ${known?.default_value ?? 'as for new topics'}.`})),
   plan: async ({value}) => {
     await rpc('AdminService/AlterTopic', {...change(topic, config.key, value), validate_only: true});
     return table({label: 'Plan', rows: [config], key: one => one.key, columns: [
       {title: 'Config', cell: one => one.key},
       {title: 'Now', cell: one => code(one.value)},
-      {title: 'Then', cell: () => code(value === '' ? `${known?.default_value} (default)` : value)},
+      {title: 'After', cell: () => code(value === '' ? `${known?.default_value} (default)` : value)},
     ]});
   },
   apply: async ({value}) => {
     await rpc('AdminService/AlterTopic', change(topic, config.key, value));
-    return `${config.key} of ${topic} is changed. Brokers follow within a moment.`;
+    return `${config.key} of ${topic} is changed. Brokers apply it shortly.`;
   },
   after,
 });
@@ -81,8 +81,8 @@ export const addPartitions = (topic, after) => act({
     hint: `Now there are ${topic.partition_count}.`}),
   plan: async ({partitions}) => {
     await rpc('AdminService/CreatePartitions', {name: topic.name, partitions: whole(partitions), validate_only: true});
-    return div(p(`${topic.name} has ${partitions} partitions then, instead of ${topic.partition_count}.`),
-      p('Records with a key may go to another partition from then on: their order to former ones is lost.'));
+    return div(p(`${topic.name} will have ${partitions} partitions instead of ${topic.partition_count}.`),
+      p('Records with a key may go to another partition afterwards, so their order relative to earlier records is lost.'));
   },
   apply: async ({partitions}) => {
     await rpc('AdminService/CreatePartitions', {name: topic.name, partitions: whole(partitions)});
@@ -99,14 +99,14 @@ export const deleteTopic = name => {
     danger: true,
     initial: {entered: ''},
     fields: ({entered}, set) => field('Name of the topic', entered, text => set({entered: text}), {autofocus: true, required: true,
-      hint: `Enter ${name} to go on.`}),
+      hint: `Enter ${name} to confirm.`}),
     plan: async ({entered}) => {
       if (entered.trim() !== name) {
         throw new Error(`That is not the name of this topic, ${name}.`);
       }
       topic = (await rpc('AdminService/DescribeTopic', {name, max_partitions: 0})).topic;
       return p({class: 'notice bad'}, `All records are deleted, in ${plural(topic.partition_count, 'partition')} and on`
-        + ' every broker. Nobody can bring them back.');
+        + ' every broker. This cannot be undone.');
     },
     apply: async () => {
       await rpc('AdminService/DeleteTopic', {name, topic_id: topic.topic_id});

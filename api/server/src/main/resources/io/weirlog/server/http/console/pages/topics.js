@@ -36,7 +36,7 @@ class Topics extends Component {
     this.reload = reload;
     return div(
       silent_brokers.length > 0 && div({class: 'notice warn'},
-        `No answer from broker ${silent_brokers.join(', ')}: sizes and rates lack what it leads.`),
+        `No answer from broker ${silent_brokers.join(', ')}: sizes and rates omit the partitions that it leads.`),
       total === 0
         ? nothing(this.state.name ? `No topic has “${this.state.name}” in its name.` : 'There are no topics yet.',
           span(this.state.name ? '' : 'Create one here, or with `weirlog topic create`.'))

@@ -19,7 +19,7 @@ const describe = async id => {
   const partitions = (about.partitions ?? []).map(topic => `${topic.topic} ${(topic.partitions ?? []).join(', ')}`);
   return div(
     p('Partitions: ', partitions.join('; ') || 'none'),
-    about.aborted_within && p('It is aborted by itself within ', duration(seconds(about.aborted_within)), '.'),
+    about.aborted_within && p('It is aborted automatically within ', duration(seconds(about.aborted_within)), '.'),
     list.length > 0 && findings(list));
 };
 
@@ -28,7 +28,7 @@ const abort = (one, after) => act({
   verb: 'Abort it',
   danger: true,
   plan: async () => div(await describe(one.transactional_id),
-    p('Everything it wrote stays invisible to readers of committed records. Its producer’s next request fails.')),
+    p('Everything it wrote stays invisible to read_committed consumers. Its producer’s next request fails.')),
   apply: async () => {
     await rpc('TransactionService/AbortTransaction', {transactional_id: one.transactional_id});
     return 'It is being aborted.';
@@ -59,7 +59,7 @@ class Transactions extends Component {
     const found = items.filter(one => contains(one.transactional_id, this.state.name));
     return div(
       missing(problems),
-      found.length === 0 ? nothing(this.state.name ? 'No transactional id has that in it.' : 'Nobody has used transactions yet.')
+      found.length === 0 ? nothing(this.state.name ? 'No transactional id matches.' : 'There are no transactions yet.')
         : table({label: 'Transactions', rows: page(found, this.state.skip, PAGE), key: one => one.transactional_id, columns: columns(reload)}),
       pager({skip: this.state.skip, size: PAGE, total: found.length, onSkip: skip => this.setState({skip})}));
   };

@@ -8,7 +8,7 @@ import {whole} from '../js/value.js';
 const headers = text => text.split('\n').map(line => line.trim()).filter(Boolean).map(line => {
   const at = line.indexOf(':');
   if (at <= 0) {
-    throw new Error(`A header has a name and a value, such as “from: shop”; “${line}” has not.`);
+    throw new Error(`“${line}” is not a header. Write a name and a value, such as “from: shop”.`);
   }
   return {key: line.slice(0, at).trim(), value: line.slice(at + 1).trim()};
 });
@@ -25,7 +25,7 @@ export const writeRecord = (topic, after) => act({
   fields: (values, set) => div(
     field('Key', values.key, key => set({key}), {autofocus: true, hint: 'Empty: none.'}),
     area('Value', values.value, value => set({value})),
-    area('Headers', values.header, header => set({header}), {rows: 2, placeholder: 'from: shop', hint: 'One a line.'}),
+    area('Headers', values.header, header => set({header}), {rows: 2, placeholder: 'from: shop', hint: 'One per line.'}),
     field('Partition', values.partition, partition => set({partition}), {inputMode: 'numeric', pattern: '[0-9]*',
       hint: 'Empty: by the key, or any.'})),
   plan: async values => {
