@@ -2,8 +2,8 @@ package io.weirlog.cli;
 
 import java.security.Security;
 
-/// How long this process believes what a name stood for. A container or pod that comes back under its name often has
-/// another address, and Java asks for a name again after 30 seconds only.
+/// Shortens the JVM's DNS cache. A restarted container or pod often has a new address under the same name, and by
+/// default Java resolves a name again only after 30 seconds.
 final class DnsCache {
     private static final String SECONDS_MAX = "5";
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine;
 
-/// The process behind `weirlog`: runs one command and exits with 0 (done), 1 (failed) or 2 (called wrongly).
+/// The process behind `weirlog`: runs one command and exits with 0 (done), 1 (failed) or 2 (invalid usage).
 public final class Main {
     /// How wide the terminal is; the launcher knows.
     private static final String COLUMNS_PROPERTY = "weirlog.terminal.columns";

@@ -11,7 +11,7 @@ import io.weirlog.v1.ErrorReason;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/// Changes access rules, and asks before somebody shuts themselves out.
+/// Changes access rules, and asks for confirmation if the caller would lose the right to change them.
 final class AclChange {
     /// As many as a request may have.
     private static final int RULES_PER_REQUEST = 1_000;

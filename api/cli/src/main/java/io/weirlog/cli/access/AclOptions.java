@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Who may do what to what: each option makes a rule.
+/// The options that describe access rules: each one adds a rule.
 public final class AclOptions {
     private static final int RULE_PARTS = 3;
 

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/// Where a new password comes from. It cannot be an argument: other users of the machine see those.
+/// The source of a new password. It cannot be an argument, because other users of the machine can see arguments.
 final class PasswordOption {
     private static final String STANDARD_INPUT = "-";
 

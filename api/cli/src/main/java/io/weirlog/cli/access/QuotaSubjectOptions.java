@@ -6,7 +6,7 @@ import io.weirlog.client.QuotaSubject;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/// Whose use is limited.
+/// The options that name the user or client of a quota.
 final class QuotaSubjectOptions {
     @Option(names = "--user", paramLabel = "NAME", description = "A user.")
     private Optional<String> user = Optional.empty();

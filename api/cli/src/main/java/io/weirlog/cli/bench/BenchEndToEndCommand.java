@@ -45,7 +45,7 @@ public final class BenchEndToEndCommand extends BaseCommand {
     private final BenchReport report = new BenchReport();
 
     /// What the consumer has seen of this run.
-    private static final class Arrivals {
+    private static final class Received {
         private final Latencies latencies = new Latencies();
         private long records;
     }
@@ -78,25 +78,25 @@ public final class BenchEndToEndCommand extends BaseCommand {
                                     (_, _) -> {},
                                     live),
                     task -> Thread.ofPlatform().daemon().name("bench-writer").start(task));
-            var arrivals = read(consumer, values, firstDueNanos, writing);
-            var outcome = writing.join();
+            var received = read(consumer, values, firstDueNanos, writing);
+            var result = writing.join();
             live.clear();
-            var measured = arrivals.latencies.total();
+            var measured = received.latencies.total();
             report.print(
                     streams(),
                     new BenchReport.Result(
                             topic.name(),
                             measured.getTotalCount(),
                             measured.getTotalCount() * load.recordBytes(),
-                            outcome.took().minus(load.warmUp()),
+                            result.took().minus(load.warmUp()),
                             measured));
-            outcome.requireSuccess();
+            result.requireSuccess();
             if (!interruption.isRequested()) {
-                outcome.requireRate(rate, load.warmUp().plus(load.duration()));
+                result.requireRate(rate, load.warmUp().plus(load.duration()));
             }
-            if (arrivals.records < outcome.tally().acknowledged()) {
-                throw new CommandFailed("only " + Quantities.number(arrivals.records) + " of "
-                        + Quantities.count(outcome.tally().acknowledged(), "acknowledged record") + " could be read");
+            if (received.records < result.tally().acknowledged()) {
+                throw new CommandFailed("only " + Quantities.number(received.records) + " of "
+                        + Quantities.count(result.tally().acknowledged(), "acknowledged record") + " could be read");
             }
         }
         return ExitCode.OK;
@@ -117,13 +117,13 @@ public final class BenchEndToEndCommand extends BaseCommand {
     /// Until all that was acknowledged has come, or nothing comes any more.
     ///
     /// @param firstDueNanos complete before the first record of this run is sent
-    private Arrivals read(
+    private Received read(
             Consumer consumer,
             Values values,
             CompletableFuture<Long> firstDueNanos,
-            CompletableFuture<BenchWriter.Outcome> writing) {
+            CompletableFuture<BenchWriter.Result> writing) {
         var warmUpNanos = load.warmUp().toNanos();
-        var arrivals = new Arrivals();
+        var received = new Received();
         var lastNanos = System.nanoTime();
         while (true) {
             var records = consumer.poll(POLL);
@@ -132,18 +132,18 @@ public final class BenchEndToEndCommand extends BaseCommand {
                 var value = record.value();
                 var due = value == null ? OptionalLong.empty() : values.dueNanos(value);
                 if (due.isPresent()) {
-                    arrivals.records++;
+                    received.records++;
                     if (due.getAsLong() - firstDueNanos.join() >= warmUpNanos) {
-                        arrivals.latencies.add(nowNanos - due.getAsLong());
+                        received.latencies.add(nowNanos - due.getAsLong());
                     }
                 }
             }
             lastNanos = records.isEmpty() ? lastNanos : nowNanos;
             if (writing.isDone()
                     && (writing.isCompletedExceptionally()
-                            || arrivals.records >= writing.join().tally().acknowledged()
+                            || received.records >= writing.join().tally().acknowledged()
                             || nowNanos - lastNanos > REST_MAX.toNanos())) {
-                return arrivals;
+                return received;
             }
         }
     }

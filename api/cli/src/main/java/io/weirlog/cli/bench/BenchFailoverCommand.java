@@ -51,14 +51,14 @@ final class BenchFailoverCommand extends ClientCommand {
                 var producer = client.producer(flags.options())) {
             var writer = new BenchWriter(producer, interruption);
             var next = new AtomicInteger();
-            BenchWriter.Outcome outcome;
+            BenchWriter.Result result;
             Pauses pauses;
             try (var live = new LiveLine(streams())) {
                 writer.write(rate, load.warmUp(), _ -> record(topic, values, next), (_, _) -> {}, live)
                         .requireSuccess();
                 pauses = new Pauses(
                         topic.partitions(), System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(NOTICED_MILLIS_MIN));
-                outcome = writer.write(
+                result = writer.write(
                         rate,
                         load.duration(),
                         _ -> record(topic, values, next),
@@ -66,8 +66,8 @@ final class BenchFailoverCommand extends ClientCommand {
                         live);
             }
             var longest = pauses.longest(System.nanoTime());
-            print(() -> table(longest), () -> json(topic.name(), outcome, longest));
-            outcome.requireSuccess();
+            print(() -> table(longest), () -> json(topic.name(), result, longest));
+            result.requireSuccess();
         }
         return ExitCode.OK;
     }
@@ -110,10 +110,10 @@ final class BenchFailoverCommand extends ClientCommand {
         return json;
     }
 
-    private static JsonObject json(String topic, BenchWriter.Outcome outcome, List<Pauses.Pause> longest) {
+    private static JsonObject json(String topic, BenchWriter.Result result, List<Pauses.Pause> longest) {
         var json = new JsonObject();
         json.addProperty("topic", topic);
-        json.addProperty("records", outcome.tally().acknowledged());
+        json.addProperty("records", result.tally().acknowledged());
         json.add("longest_pauses", Json.array(longest, BenchFailoverCommand::json));
         return json;
     }

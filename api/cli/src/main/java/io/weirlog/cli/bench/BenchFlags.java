@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// What a measurement writes: where to, how much, and for how long.
+/// The options of a benchmark's load: topic, rate, record size and duration.
 final class BenchFlags {
     private static final int PARTITIONS_DEFAULT = 6;
     private static final int RECORD_BYTES_DEFAULT = 1024;

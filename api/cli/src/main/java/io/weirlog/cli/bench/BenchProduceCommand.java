@@ -38,7 +38,7 @@ final class BenchProduceCommand extends BaseCommand {
                 var topic = new BenchTopic(client, load, streams().err());
                 var producer = client.producer(flags.options())) {
             var writer = new BenchWriter(producer, interruption);
-            BenchWriter.Outcome outcome;
+            BenchWriter.Result result;
             try (var live = new LiveLine(streams())) {
                 writer.write(
                                 rate,
@@ -47,21 +47,21 @@ final class BenchProduceCommand extends BaseCommand {
                                 (_, _) -> {},
                                 live)
                         .requireSuccess();
-                outcome = writer.write(
+                result = writer.write(
                         rate, load.duration(), _ -> ProducerRecord.of(topic.name(), values.next()), (_, _) -> {}, live);
             }
-            var records = outcome.tally().acknowledged();
+            var records = result.tally().acknowledged();
             report.print(
                     streams(),
                     new BenchReport.Result(
                             topic.name(),
                             records,
                             records * load.recordBytes(),
-                            outcome.took(),
-                            outcome.latencies().total()));
-            outcome.requireSuccess();
+                            result.took(),
+                            result.latencies().total()));
+            result.requireSuccess();
             if (rate.isPresent() && !interruption.isRequested()) {
-                outcome.requireRate(rate.getAsInt(), load.duration());
+                result.requireRate(rate.getAsInt(), load.duration());
             }
         }
         return ExitCode.OK;

@@ -15,7 +15,7 @@ import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// How what a measurement has found is told.
+/// Prints the result of a benchmark.
 final class BenchReport {
     private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99};
     private static final double MIB = 1024 * 1024;

@@ -7,7 +7,7 @@ import java.io.PrintStream;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// The topic that a measurement writes to. One that was made for it goes with it.
+/// The topic that a benchmark writes to. Closing deletes it if it is temporary.
 final class BenchTopic implements AutoCloseable {
     private final WeirlogClient client;
     private final PrintStream err;

@@ -28,7 +28,7 @@ final class BenchWriter {
     }
 
     /// What became of the records of one run, and how long each took from the moment at which it was due.
-    static final class Outcome {
+    static final class Result {
         private final SendTally tally = new SendTally();
         private final Latencies latencies = new Latencies();
         private long sent;
@@ -72,13 +72,13 @@ final class BenchWriter {
     /// @param records makes the record that is due at a moment
     /// @param acknowledged told of each acknowledgement, with the moment at which it came
     /// @param live tells how things stand
-    Outcome write(
+    Result write(
             OptionalInt rate,
             Duration duration,
             LongFunction<ProducerRecord> records,
             BiConsumer<Acknowledgement, Long> acknowledged,
             LiveLine live) {
-        var outcome = new Outcome();
+        var result = new Result();
         var beganNanos = System.nanoTime();
         var pace = new Pace(rate);
         while (!interruption.isRequested()) {
@@ -87,11 +87,11 @@ final class BenchWriter {
             if (Math.max(dueNanos - beganNanos, nowNanos - beganNanos) >= duration.toNanos()) {
                 break;
             }
-            outcome.tally.handing();
-            producer.send(records.apply(dueNanos), new Timed(outcome, dueNanos, acknowledged));
-            outcome.sent++;
+            result.tally.handing();
+            producer.send(records.apply(dueNanos), new Timed(result, dueNanos, acknowledged));
+            result.sent++;
             live.tell(nowNanos, () -> {
-                var recent = outcome.latencies.recent();
+                var recent = result.latencies.recent();
                 return Quantities.seconds(Duration.ofNanos(nowNanos - beganNanos)) + ": "
                         + Quantities.number(recent.getTotalCount()) + " records, p50 "
                         + BenchReport.millis(recent.getValueAtPercentile(50)) + " ms, p99 "
@@ -99,23 +99,23 @@ final class BenchWriter {
             });
         }
         producer.flush(FLUSH_MAX);
-        outcome.took = Duration.ofNanos(System.nanoTime() - beganNanos);
-        return outcome;
+        result.took = Duration.ofNanos(System.nanoTime() - beganNanos);
+        return result;
     }
 
-    private record Timed(Outcome outcome, long dueNanos, BiConsumer<Acknowledgement, Long> acknowledged)
+    private record Timed(Result result, long dueNanos, BiConsumer<Acknowledgement, Long> acknowledged)
             implements SendCallback {
         @Override
         public void onAcknowledged(Acknowledgement acknowledgement) {
             var nowNanos = System.nanoTime();
-            outcome.latencies.add(nowNanos - dueNanos);
-            outcome.tally.onAcknowledged(acknowledgement);
+            result.latencies.add(nowNanos - dueNanos);
+            result.tally.onAcknowledged(acknowledgement);
             acknowledged.accept(acknowledgement, nowNanos);
         }
 
         @Override
         public void onFailed(WeirlogException failure) {
-            outcome.tally.onFailed(failure);
+            result.tally.onFailed(failure);
         }
     }
 }

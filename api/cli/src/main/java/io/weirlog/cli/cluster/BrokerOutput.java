@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Brokers as people and programs read them.
+/// Formats brokers as text and JSON.
 final class BrokerOutput {
     private BrokerOutput() {}
 

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Explanations as people and programs read them.
+/// Formats explanations as text and JSON.
 final class ExplanationOutput {
     private ExplanationOutput() {}
 

@@ -10,7 +10,7 @@ import io.weirlog.client.NodeDescription;
 import java.util.List;
 import java.util.OptionalInt;
 
-/// What people have to know before they raise the feature level.
+/// The facts that an operator needs before raising the feature level.
 ///
 /// @param possible what an upgrade would do now
 /// @param newer the levels above that of the cluster, the next one first

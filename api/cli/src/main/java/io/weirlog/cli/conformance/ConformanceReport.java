@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What came of a run, as people read it.
+/// Formats the results of a conformance run as text.
 final class ConformanceReport {
     private ConformanceReport() {}
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What consumers were given, and what must always be true of that: a consumer gets records of its own partitions only,
-/// each partition without a gap and in order, and no partition belongs to two members of a group.
+/// Checks the records that consumers receive: each consumer gets only its own partitions, each partition in order and
+/// without gaps, and no partition belongs to two members of a group.
 final class DeliveryCheck {
     private static final String FENCED = "FENCED_MEMBER";
 

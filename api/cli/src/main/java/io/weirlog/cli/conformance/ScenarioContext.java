@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What one play has around its driver: a topic and a group of its own, and what its variables stand for.
+/// The topic, the group and the variables of one scenario run.
 final class ScenarioContext implements AutoCloseable {
     /// Nothing listens there: it is kept for that.
     private static final String NOBODY = "127.0.0.1:1";

@@ -1,6 +1,6 @@
 package io.weirlog.cli.conformance;
 
-/// What came of a scenario with a driver.
+/// The result of one scenario with one driver.
 public sealed interface ScenarioResult {
     record Passed() implements ScenarioResult {}
 

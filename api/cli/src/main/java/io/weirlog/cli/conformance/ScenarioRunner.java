@@ -13,8 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/// Plays scenarios with drivers: all drivers at once, each through the scenarios in their order. Those that stop nodes
-/// come last, each played by all drivers together.
+/// Runs scenarios with drivers: all drivers concurrently, each through the scenarios in order. Scenarios that stop
+/// nodes come last, and all drivers run each of them together.
 public final class ScenarioRunner {
     /// A driver that hangs or dies this often is given up.
     private static final int BREAKS_MAX = 3;

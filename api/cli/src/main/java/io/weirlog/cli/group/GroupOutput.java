@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// Groups as people and programs read them.
+/// Formats groups as text and JSON.
 final class GroupOutput {
     private GroupOutput() {}
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Where metadata are to be read: the files of a controller, or a cluster that runs.
+/// The source of metadata: the files of a controller, or a running cluster.
 final class MetadataSource {
     @Parameters(
             arity = "0..1",

@@ -25,12 +25,12 @@ final class Copies {
 
     private final Admin admin;
     private final ComparedOffsets marks;
-    private final MigrationOptions terms;
+    private final MigrationOptions options;
 
-    Copies(Admin admin, ComparedOffsets marks, MigrationOptions terms) {
+    Copies(Admin admin, ComparedOffsets marks, MigrationOptions options) {
         this.admin = admin;
         this.marks = marks;
-        this.terms = terms;
+        this.options = options;
     }
 
     /// Looks for the copy of a topic.
@@ -119,11 +119,12 @@ final class Copies {
                     MIN_INSYNC_REPLICAS,
                     MIN_INSYNC_REPLICAS + " becomes " + possible + ", the replication factor of the copy");
         }
-        changes.keySet().removeAll(terms.configs().keySet());
+        changes.keySet().removeAll(options.configs().keySet());
         changes.values().forEach(notes);
-        configs.putAll(terms.configs());
+        configs.putAll(options.configs());
         configs.put(IMPORTING, "true");
-        return new NewTopic(original.name(), OptionalInt.of(original.partitions()), terms.replicationFactor(), configs);
+        return new NewTopic(
+                original.name(), OptionalInt.of(original.partitions()), options.replicationFactor(), configs);
     }
 
     private boolean isTooMany(String topic, long inSyncMin) {
@@ -131,7 +132,7 @@ final class Copies {
             admin.validateTopic(new NewTopic(
                     topic,
                     OptionalInt.of(1),
-                    terms.replicationFactor(),
+                    options.replicationFactor(),
                     Map.of(MIN_INSYNC_REPLICAS, Long.toString(inSyncMin))));
             return false;
         } catch (WeirlogException e) {

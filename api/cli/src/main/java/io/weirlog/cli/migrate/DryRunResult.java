@@ -3,7 +3,7 @@ package io.weirlog.cli.migrate;
 import java.util.List;
 import java.util.Optional;
 
-/// What a move is going to do with a topic, as far as that is known without reading its records.
+/// The predicted result of migrating a topic, as far as it is known without reading records.
 ///
 /// @param notes what will differ from Kafka, and what must happen before the last run
 /// @param problem why the topic cannot be moved as the command stands

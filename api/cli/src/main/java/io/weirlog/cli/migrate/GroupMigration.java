@@ -22,7 +22,7 @@ final class GroupMigration {
     private static final String SKIP = "; --skip-group leaves a group behind";
 
     private final Groups groups;
-    private final MigrationOptions terms;
+    private final MigrationOptions options;
     private final Map<String, SortedMap<Integer, SourceRange>> topics;
     private final BiConsumer<String, String> notes;
     private final List<MigrationResult.Group> outcomes = new ArrayList<>();
@@ -35,20 +35,20 @@ final class GroupMigration {
     /// @param notes takes a topic and a sentence about it
     GroupMigration(
             WeirlogClient target,
-            MigrationOptions terms,
+            MigrationOptions options,
             Map<String, SortedMap<Integer, SourceRange>> topics,
             BiConsumer<String, String> notes) {
         this.groups = target.groups().withAnyId();
-        this.terms = terms;
+        this.options = options;
         this.topics = topics;
         this.notes = notes;
     }
 
-    /// Copies the offsets that a group has committed for the topics, if there are any and the terms say so.
+    /// Copies the offsets that a group has committed for the topics, if there are any and the options say so.
     void take(SourceGroup group) {
-        if (terms.skippedGroups().test(group.name())) {
+        if (options.skippedGroups().test(group.name())) {
             skip(group);
-        } else if (terms.groups().test(group.name())) {
+        } else if (options.groups().test(group.name())) {
             move(group);
         } else {
             leaveOut(group);
@@ -57,11 +57,11 @@ final class GroupMigration {
 
     /// Reports the notes of [#take], and the problems that it would find once the group has stopped. Changes nothing.
     void foresee(SourceGroup group) {
-        if (terms.skippedGroups().test(group.name())) {
+        if (options.skippedGroups().test(group.name())) {
             skip(group);
             return;
         }
-        if (!terms.groups().test(group.name())) {
+        if (!options.groups().test(group.name())) {
             leaveOut(group);
             return;
         }

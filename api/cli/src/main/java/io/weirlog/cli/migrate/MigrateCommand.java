@@ -95,7 +95,7 @@ public final class MigrateCommand extends ClientCommand {
 
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
-        var terms = new MigrationOptions(
+        var options = new MigrationOptions(
                 name -> matches(topics, name),
                 name -> matches(groups, name),
                 name -> !skippedGroups.isEmpty() && matches(skippedGroups, name),
@@ -105,7 +105,7 @@ public final class MigrateCommand extends ClientCommand {
                 finish);
         try (var source = KafkaSource.open(properties());
                 var target = bootstrap.client()) {
-            var migration = new Migration(source, target, terms);
+            var migration = new Migration(source, target, options);
             var plan = migration.plan();
             if (plan.isEmpty()) {
                 throw new CommandFailed("the Kafka cluster has no such topic");

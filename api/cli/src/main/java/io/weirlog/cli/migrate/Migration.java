@@ -30,16 +30,16 @@ public final class Migration {
 
     private final KafkaSource source;
     private final WeirlogClient target;
-    private final MigrationOptions terms;
+    private final MigrationOptions options;
     private final ComparedOffsets marks;
     private final Copies copies;
 
-    public Migration(KafkaSource source, WeirlogClient target, MigrationOptions terms) {
+    public Migration(KafkaSource source, WeirlogClient target, MigrationOptions options) {
         this.source = source;
         this.target = target;
-        this.terms = terms;
+        this.options = options;
         this.marks = ComparedOffsets.read(target.groups());
-        this.copies = new Copies(target.admin(), marks, terms);
+        this.copies = new Copies(target.admin(), marks, options);
     }
 
     static MigrationFailed stopped() {
@@ -48,7 +48,7 @@ public final class Migration {
 
     /// Looks at both clusters. The topics come in the order of their names.
     public List<TopicPlan> plan() {
-        return source.topics(terms.topics()).stream().map(this::plan).toList();
+        return source.topics(options.topics()).stream().map(this::plan).toList();
     }
 
     private TopicPlan plan(SourceTopic topic) {
@@ -59,10 +59,10 @@ public final class Migration {
         }
     }
 
-    /// The number of offsets that a run is going to report to its watcher.
+    /// The number of offsets that a run is going to report to its listener.
     public long work(List<TopicPlan> plan) {
         return plan.stream()
-                .mapToLong(topic -> topic.toCopy() + (terms.compares() ? topic.toCompare() : 0))
+                .mapToLong(topic -> topic.toCopy() + (options.compares() ? topic.toCompare() : 0))
                 .sum();
     }
 
@@ -90,7 +90,7 @@ public final class Migration {
                 topics.stream().collect(Collectors.toMap(topic -> topic.plan().name(), topic -> topic));
         return new GroupMigration(
                 target,
-                terms,
+                options,
                 ranges,
                 (topic, note) -> Objects.requireNonNull(byName.get(topic)).note(note));
     }
@@ -103,7 +103,7 @@ public final class Migration {
     }
 
     /// Moves the topics. One that fails does not affect the others.
-    public MigrationResult run(List<TopicPlan> plan, ProgressListener watcher) throws InterruptedException {
+    public MigrationResult run(List<TopicPlan> plan, ProgressListener listener) throws InterruptedException {
         var topics = plan.stream().map(TopicMigration::new).toList();
         try (var threads = Executors.newFixedThreadPool(
                 PARTITIONS_AT_ONCE, Thread.ofVirtual().factory())) {
@@ -114,28 +114,28 @@ public final class Migration {
                             .ranges()
                             .keySet()
                             .forEach(partition ->
-                                    topic.began(threads.submit(() -> move(topic.plan(), partition, watcher))));
+                                    topic.began(threads.submit(() -> move(topic.plan(), partition, listener))));
                 });
             }
             for (var topic : topics) {
                 topic.await();
             }
         }
-        var groups = terms.finishes() && !watcher.isStopped() ? finish(topics) : List.<MigrationResult.Group>of();
+        var groups = options.finishes() && !listener.isStopped() ? finish(topics) : List.<MigrationResult.Group>of();
         return new MigrationResult(topics.stream().map(TopicMigration::outcome).toList(), groups);
     }
 
-    private TopicMigration.Moved move(TopicPlan plan, int number, ProgressListener watcher)
+    private TopicMigration.Moved move(TopicPlan plan, int number, ProgressListener listener)
             throws MigrationFailed, InterruptedException {
-        if (watcher.isStopped()) {
+        if (listener.isStopped()) {
             throw stopped();
         }
         var partition = new PartitionRef(plan.name(), number);
         var range = Optional.ofNullable(plan.ranges().get(number)).orElseThrow();
         var before = plan.extent(number);
-        var after = new PartitionCopy(source, target, plan.topic(), partition, watcher).run(range, before);
-        var compared = terms.compares()
-                ? new PartitionCheck(source, target, plan.topic(), partition, marks, watcher).run(after)
+        var after = new PartitionCopy(source, target, plan.topic(), partition, listener).run(range, before);
+        var compared = options.compares()
+                ? new PartitionCheck(source, target, plan.topic(), partition, marks, listener).run(after)
                 : 0;
         var copied = after.end() - Math.max(after.start(), before.end());
         return new TopicMigration.Moved(number, copied, compared, after.end());

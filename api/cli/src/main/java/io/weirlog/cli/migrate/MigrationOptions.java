@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 
-/// What is to be moved, and how.
+/// The options of a migration.
 ///
 /// @param topics by name
 /// @param groups by name

@@ -3,7 +3,7 @@ package io.weirlog.cli.migrate;
 import java.util.List;
 import java.util.Optional;
 
-/// What became of a move.
+/// The result of a migration.
 ///
 /// @param topics in the order of their names
 /// @param groups the same

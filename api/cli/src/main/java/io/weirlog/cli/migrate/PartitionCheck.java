@@ -20,7 +20,7 @@ final class PartitionCheck {
     private final SourceTopic topic;
     private final PartitionRef partition;
     private final ComparedOffsets marks;
-    private final ProgressListener watcher;
+    private final ProgressListener listener;
     /// Where the original began when Kafka was last asked.
     private long originalStart;
 
@@ -30,13 +30,13 @@ final class PartitionCheck {
             SourceTopic topic,
             PartitionRef partition,
             ComparedOffsets marks,
-            ProgressListener watcher) {
+            ProgressListener listener) {
         this.source = source;
         this.target = target;
         this.topic = topic;
         this.partition = partition;
         this.marks = marks;
-        this.watcher = watcher;
+        this.listener = listener;
     }
 
     /// @param extent of the copy
@@ -55,7 +55,7 @@ final class PartitionCheck {
             var original = originals.next();
             var copy = copies.next();
             while (original.isPresent() || copy.isPresent()) {
-                if (watcher.isStopped()) {
+                if (listener.isStopped()) {
                     marks.compared(partition, reached, topic.id());
                     throw Migration.stopped();
                 }
@@ -73,14 +73,14 @@ final class PartitionCheck {
                     requireGone(copy.get().offset());
                 }
                 copy = copies.next();
-                watcher.advanced(next - reached);
+                listener.advanced(next - reached);
                 reached = next;
                 if (System.nanoTime() - notedNanos > NOTE_NANOS) {
                     notedNanos = System.nanoTime();
                     marks.compared(partition, reached, topic.id());
                 }
             }
-            watcher.advanced(end - reached);
+            listener.advanced(end - reached);
         }
         marks.compared(partition, end, topic.id());
         return compared;

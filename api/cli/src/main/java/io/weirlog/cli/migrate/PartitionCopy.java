@@ -23,19 +23,19 @@ final class PartitionCopy {
     private final WeirlogClient target;
     private final SourceTopic topic;
     private final PartitionRef partition;
-    private final ProgressListener watcher;
+    private final ProgressListener listener;
 
     PartitionCopy(
             KafkaSource source,
             WeirlogClient target,
             SourceTopic topic,
             PartitionRef partition,
-            ProgressListener watcher) {
+            ProgressListener listener) {
         this.source = source;
         this.target = target;
         this.topic = topic;
         this.partition = partition;
-        this.watcher = watcher;
+        this.listener = listener;
     }
 
     /// @param range what Kafka has
@@ -51,7 +51,7 @@ final class PartitionCopy {
             }
             var heardNanos = System.nanoTime();
             while (copy.position() < range.stableEnd()) {
-                if (watcher.isStopped()) {
+                if (listener.isStopped()) {
                     copy.flush();
                     throw Migration.stopped();
                 }
@@ -59,7 +59,7 @@ final class PartitionCopy {
                 switch (batches.read(position)) {
                     case SourceBatches.Found.Batches(var found) -> {
                         found.forEach(copy::append);
-                        watcher.advanced(copy.position() - position);
+                        listener.advanced(copy.position() - position);
                     }
                     // Kafka has deleted these records since.
                     case SourceBatches.Found.OutOfRange() -> extent = beginAt(startAfter(position), copy, extent);

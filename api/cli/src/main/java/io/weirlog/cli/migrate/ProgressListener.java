@@ -1,6 +1,6 @@
 package io.weirlog.cli.migrate;
 
-/// Sees how a move goes, from several threads.
+/// Receives the progress of a migration, from several threads.
 public interface ProgressListener {
     /// So many offsets more were copied, or compared.
     void advanced(long offsets);

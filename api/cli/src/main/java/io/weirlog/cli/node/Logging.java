@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/// Sends all logs to logback, which `logback.xml` tells to be quiet.
+/// Sends all logs to logback, and configures it for a node. For other commands, `logback.xml` keeps it quiet.
 public final class Logging {
     private static final String TRAIL = "io.weirlog.trail";
     private static final int TRAIL_FILES_MAX = 9;

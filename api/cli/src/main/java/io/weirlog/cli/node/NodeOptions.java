@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/// How a node that a command starts is configured.
+/// The options that configure a node.
 final class NodeOptions {
     private static final Path FILE_BY_DEFAULT = Path.of("weirlog.yaml");
 

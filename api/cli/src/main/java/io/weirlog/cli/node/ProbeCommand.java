@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
-/// For those who watch over a container or a service and have no HTTP client there.
+/// A health check for containers and services that have no HTTP client.
 @Command(
         name = "probe",
         description = "Check on its http.port whether the local node is ready.",

@@ -98,7 +98,7 @@ public final class ConsumeCommand extends ClientCommand {
     private Isolation isolation = Isolation.READ_UNCOMMITTED;
 
     /// What is done with records beside printing them.
-    private interface Follower {
+    private interface PrintListener {
         void printed(ConsumerRecord record);
 
         /// All of that has got through.
@@ -107,7 +107,7 @@ public final class ConsumeCommand extends ClientCommand {
         void flushed(boolean whole);
     }
 
-    private static final Follower NOBODY = new Follower() {
+    private static final PrintListener NO_LISTENER = new PrintListener() {
         @Override
         public void printed(ConsumerRecord record) {}
 
@@ -127,7 +127,7 @@ public final class ConsumeCommand extends ClientCommand {
             } else {
                 var options = last.isPresent() ? lastOptions(client, last.get()) : options();
                 try (var consumer = client.consumer(options)) {
-                    print(consumer, NOBODY);
+                    print(consumer, NO_LISTENER);
                 }
             }
         }
@@ -186,7 +186,7 @@ public final class ConsumeCommand extends ClientCommand {
             options.listener(printed);
         }
         try (var consumer = client.groupConsumer(options.build())) {
-            print(consumer, new Follower() {
+            print(consumer, new PrintListener() {
                 @Override
                 public void printed(ConsumerRecord record) {
                     printed.printed(record);
@@ -206,7 +206,7 @@ public final class ConsumeCommand extends ClientCommand {
         }
     }
 
-    private void print(Consumer consumer, Follower follower) throws CommandFailed {
+    private void print(Consumer consumer, PrintListener listener) throws CommandFailed {
         var printer = new RecordPrinter(streams(), output, fields, form, missing);
         long left = maxRecords.orElse(Long.MAX_VALUE);
         var idle = new IdleTimeout(timeout, System.nanoTime());
@@ -221,7 +221,7 @@ public final class ConsumeCommand extends ClientCommand {
             }
             for (var record : records.subList(0, (int) Math.min(left, records.size()))) {
                 printer.print(record);
-                follower.printed(record);
+                listener.printed(record);
             }
             var whole = left >= records.size();
             left -= Math.min(left, records.size());
@@ -229,7 +229,7 @@ public final class ConsumeCommand extends ClientCommand {
             if (streams().out().checkError()) {
                 break;
             }
-            follower.flushed(whole);
+            listener.flushed(whole);
             if (!records.isEmpty()) {
                 // Only now: whoever reads the output may have taken long.
                 idle = new IdleTimeout(timeout, System.nanoTime());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/// How to read as a member of a group.
+/// The options for consuming as a member of a group.
 final class GroupFlags {
     @Option(
             names = {"-g", "--group"},

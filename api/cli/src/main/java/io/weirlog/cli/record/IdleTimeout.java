@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// When a reader that has nothing more to print ends: so long after it has reached the end. One that does not get
-/// there, since it has no partitions or they cannot be read, gets some time more.
+/// Decides when a consumer without new records exits: after the timeout, once it has reached the end. A consumer that
+/// does not reach the end, because it has no partitions or cannot read them, waits longer.
 final class IdleTimeout {
     private static final Duration STEP_MIN = Duration.ofMillis(10);
     private static final Duration STEP_MAX = Duration.ofMillis(100);

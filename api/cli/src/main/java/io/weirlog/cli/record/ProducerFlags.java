@@ -6,7 +6,7 @@ import io.weirlog.record.Compression;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/// How records are sent.
+/// The options that configure a producer.
 public final class ProducerFlags {
     @Option(
             names = "--acks",

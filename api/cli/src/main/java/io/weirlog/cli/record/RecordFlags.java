@@ -10,7 +10,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/// How lines become records.
+/// The options that control how lines become records.
 final class RecordFlags {
     /// What a line is.
     enum Form {

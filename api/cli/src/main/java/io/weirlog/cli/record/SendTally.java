@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Counts what became of the records that were sent.
+/// Counts acknowledged and failed records.
 public final class SendTally implements SendCallback {
     private static final String REASON_PREFIX = "ERROR_REASON_";
 

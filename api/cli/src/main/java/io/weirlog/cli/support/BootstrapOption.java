@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// The cluster to talk to, and how.
+/// The options that name the cluster and configure the connection to it.
 public final class BootstrapOption {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create(); // Replaced by picocli.

@@ -1,6 +1,6 @@
 package io.weirlog.cli.support;
 
-/// A command could not do what it was asked; the message is the one line that its caller is shown.
+/// A command failed. The message is the one line that the user sees.
 public final class CommandFailed extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -3,7 +3,7 @@ package io.weirlog.cli.support;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Lets a command that is asked to end, as by Ctrl-C, say first what it has found until then.
+/// Delays the exit after a signal such as Ctrl-C, so that a command can print its results so far.
 public final class Interruption implements AutoCloseable {
     private static final long SECONDS_MAX = 15;
 

@@ -3,7 +3,7 @@ package io.weirlog.cli.support;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// A line on a terminal that tells once a second how things stand; nothing anywhere else. For one thread.
+/// A status line that is updated once a second, on a terminal only. Not thread-safe.
 public final class LiveLine implements AutoCloseable {
     private static final long NANOS = TimeUnit.SECONDS.toNanos(1);
     /// Goes to the line's beginning and clears it.

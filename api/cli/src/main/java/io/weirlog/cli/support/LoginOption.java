@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/// Who the one is that gives the command. A password cannot be an argument: other users of the machine see those.
+/// The options that authenticate the caller. A password cannot be an argument, because other users of the machine can
+/// see arguments.
 public final class LoginOption {
     private final Map<String, String> environment;
 

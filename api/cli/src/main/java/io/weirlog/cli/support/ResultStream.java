@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What a command prints for others to use. A [PrintStream] swallows failures; this one keeps the first, so that
-/// output that is cut short does not pass for all there is.
+/// The standard output of a command. A [PrintStream] swallows failures; this one keeps the first, so that truncated
+/// output is reported.
 public final class ResultStream extends PrintStream {
     private static final int BUFFER_BYTES = 64 * 1024;
 

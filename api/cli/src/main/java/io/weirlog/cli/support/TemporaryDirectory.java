@@ -10,7 +10,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/// A folder that is gone when it is closed, and also when the process is ended by a signal.
+/// A directory that is deleted when it is closed, or when a signal ends the process.
 public final class TemporaryDirectory implements AutoCloseable {
     private final Path path;
     private final ShutdownHook hook;

@@ -4,7 +4,7 @@ import io.weirlog.client.TopicDescription;
 import io.weirlog.client.WeirlogClient;
 import java.util.Optional;
 
-/// Tells of a misspelt topic at once. Producers and consumers would wait for one that may just have been created.
+/// Reports a misspelt topic at once. Producers and consumers would wait for it, since it may just have been created.
 public final class TopicCheck {
     private TopicCheck() {}
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// How the commands that move partitions go about it.
+/// The options of the commands that reassign partitions.
 public final class ReassignOptions {
     @Mixin
     private final Confirmation confirmation = new Confirmation();

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ExitCode;
 
-/// What the commands that move partitions have in common: plan, question, start, and the watch over what is under way.
-/// All of it is in the cluster's metadata, so whoever watches can go and come again.
+/// Shows, confirms, starts and watches reassignments. Their state is in the cluster's metadata, so a command can exit
+/// and attach again.
 public final class Reassigner {
     private final Streams streams;
     private final OutputOption output;

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/// Looks how far moves are until they are through. Brokers may fail meanwhile: as long as one of them tells, it goes
-/// on.
+/// Polls reassignments and reports their progress until they finish. It tolerates broker failures while one broker
+/// answers.
 final class ReassignmentMonitor {
     private static final long LOOK_MILLIS = 500;
     private static final long TELL_MILLIS = 5_000;

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// How much there is of some partitions, as the brokers tell that have them. A broker that does not answer is left out.
+/// The sizes of replicas, as their brokers report them. Brokers that do not answer are left out.
 final class ReplicaSizes {
     private final List<LocalReplicas> brokers;
 

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 
-/// Transactions as people and programs read them.
+/// Formats transactions as text and JSON.
 final class TransactionOutput {
     private TransactionOutput() {}
 
