@@ -191,7 +191,7 @@ class LauncherTest {
         assertEquals(List.of("weirlog: WEIRLOG_HOME is " + folder + ", but there is no folder lib in it"), run.lines());
     }
 
-    /// With a real JVM. `LauncherTrainingTest` has the order of events.
+    /// With a real JVM. `TrainingTest` has the order of events.
     @Test
     @Tag("long")
     void theCacheForFastStartsIsMadeOnce() throws Exception {
