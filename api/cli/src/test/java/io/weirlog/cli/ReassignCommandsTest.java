@@ -9,6 +9,8 @@ import com.google.gson.JsonParser;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
+import io.weirlog.v1.DescribeClusterRequest;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -130,6 +132,8 @@ class ReassignCommandsTest {
             done("broker drain 6");
         }
         assertEquals("broker 6 stays fenced until it is running and has caught up", done("broker drain 6 --cancel"));
+        // A cancel that the controller only keeps in memory is lost at its next start.
+        Await.await("the metadata hold the cancel", () -> !isDraining(6));
         assertEquals("broker 6 is unregistered", done("broker unregister 6"));
     }
 
@@ -172,6 +176,12 @@ class ReassignCommandsTest {
 
     private static Stream<JsonElement> elements(JsonArray array) {
         return StreamSupport.stream(array.spliterator(), false);
+    }
+
+    private boolean isDraining(int id) {
+        var described = cluster.node(1).cluster().describeCluster(DescribeClusterRequest.getDefaultInstance());
+        return described.getBrokersList().stream()
+                .anyMatch(broker -> broker.getBrokerId() == id && broker.getDraining());
     }
 
     private Console run(String command) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.testing.Await;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -14,6 +16,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,22 +48,10 @@ class ElectionBackoffTest {
     @Test
     @Timeout(60)
     void ratisUsesTheGrownTimeout(@TempDir Path directory) throws Exception {
-        var config = QuorumConfig.single(directory, new UUID(0, 13), new BrokerId(18))
-                .with(QuorumConfig.Tuning.DEFAULT.with(new QuorumConfig.Timeouts(600, 1_500)));
-        RatisEnvironment.prepare();
-        var id = RatisMembership.peerId(config.nodeId());
-        var group = RaftGroup.valueOf(
-                RaftGroupId.valueOf(config.clusterId()),
-                RatisMembership.peer(config.voters().getFirst()));
-        try (var server = RaftServer.newBuilder()
-                .setServerId(id)
-                .setGroup(group)
-                .setStateMachine(new BaseStateMachine())
-                .setOption(StartupOption.RECOVER)
-                .setProperties(RatisSettings.of(config, directory))
-                .build()) {
+        var config = config(directory);
+        try (var server = server(config, directory)) {
             server.start();
-            var division = server.getDivision(group.getGroupId());
+            var division = server.getDivision(RaftGroupId.valueOf(config.clusterId()));
             assertEquals(600, division.properties().maxRpcTimeoutMs());
 
             AdjustableTimeouts.install(division).set(2_400);
@@ -69,5 +60,46 @@ class ElectionBackoffTest {
             Await.await("its election", () -> division.getInfo().isLeader());
             assertEquals(200, division.properties().minRpcTimeoutMs(), "a leader's heartbeats keep their pace");
         }
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(120)
+    void aVoterWhoseTermsKeepEndingGetsALongerTimeout(@TempDir Path directory) throws Exception {
+        var config = config(directory);
+        var group = RaftGroupId.valueOf(config.clusterId());
+        try (var server = server(config, directory)) {
+            server.start();
+            var division = server.getDivision(group);
+            var membership = new RatisMembership(server, group, server.getId(), Runnable::run);
+            try (var watch = new VoterWatch(membership, config.tuning().timeouts())) {
+                watch.start(division);
+                Await.await("the election timeout grows", () -> {
+                    if (division.getInfo().isLeaderReady()) {
+                        var _ = membership.stepDown(Duration.ofSeconds(2)).join();
+                    }
+                    return division.properties().maxRpcTimeoutMs() > 600;
+                });
+            }
+        }
+    }
+
+    private static QuorumConfig config(Path directory) {
+        return QuorumConfig.single(directory, new UUID(0, 13), new BrokerId(18))
+                .with(QuorumConfig.Tuning.DEFAULT.with(new QuorumConfig.Timeouts(600, 1_500)));
+    }
+
+    private static RaftServer server(QuorumConfig config, Path directory) throws IOException {
+        RatisEnvironment.prepare();
+        var group = RaftGroup.valueOf(
+                RaftGroupId.valueOf(config.clusterId()),
+                RatisMembership.peer(config.voters().getFirst()));
+        return RaftServer.newBuilder()
+                .setServerId(RatisMembership.peerId(config.nodeId()))
+                .setGroup(group)
+                .setStateMachine(new BaseStateMachine())
+                .setOption(StartupOption.RECOVER)
+                .setProperties(RatisSettings.of(config, directory))
+                .build();
     }
 }
