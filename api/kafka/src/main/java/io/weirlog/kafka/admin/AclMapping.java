@@ -1,11 +1,5 @@
 package io.weirlog.kafka.admin;
 
-import static io.weirlog.client.AccessOperation.ALL;
-import static io.weirlog.client.AccessOperation.WRITE;
-import static io.weirlog.client.ResourceType.GROUP;
-import static io.weirlog.client.ResourceType.TOPIC;
-import static io.weirlog.client.ResourceType.TRANSACTIONAL_ID;
-
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;

@@ -1,8 +1,5 @@
 package io.weirlog.kafka.admin;
 
-import static io.weirlog.client.ResourceType.GROUP;
-import static io.weirlog.client.ResourceType.TOPIC;
-
 import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;

@@ -1,9 +1,5 @@
 package io.weirlog.kafka.auth;
 
-import static io.weirlog.client.ResourceType.GROUP;
-import static io.weirlog.client.ResourceType.TOPIC;
-import static io.weirlog.client.ResourceType.TRANSACTIONAL_ID;
-
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
