@@ -57,11 +57,11 @@ public final class KafkaListener implements ClientListener {
             LoginSession.Dependencies login) {
         /// @param mode whether clients have to log in
         public static Dependencies of(ServedBroker broker, HandlerRegistry apis, AuthMode mode) {
-            var means = broker.dependencies();
+            var node = broker.dependencies();
             var login = new LoginSession.Dependencies(
-                    broker.authenticator(), mode, () -> broker.topics().image().access(), means.clock());
-            var meters = new PortMeters(apis, means.requests(), means.meters(), broker.listener());
-            return new Dependencies(broker.listener(), apis, means.executor(), meters, login);
+                    broker.authenticator(), mode, () -> broker.topics().image().access(), node.clock());
+            var meters = new PortMeters(apis, node.requests(), node.meters(), broker.listener());
+            return new Dependencies(broker.listener(), apis, node.executor(), meters, login);
         }
     }
 

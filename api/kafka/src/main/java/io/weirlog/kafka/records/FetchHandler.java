@@ -33,7 +33,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
     private static final long UNKNOWN_OFFSET = -1;
 
     private final PartitionFetcher.Sources sources;
-    private final PendingFetch.Means means;
+    private final PendingFetch.Dependencies dependencies;
     private final Throttle throttle;
     private final int bytesMax;
 
@@ -44,7 +44,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         var oneDisk = entries.partitions().dataDirectories().size() == 1;
         this.sources =
                 new PartitionFetcher.Sources(partitions, cluster, entries.reads(), new PreferredReplicas(topics));
-        this.means = new PendingFetch.Means(
+        this.dependencies = new PendingFetch.Dependencies(
                 entries.partitions(),
                 broker.dependencies().executor(),
                 broker.dependencies().timers(),
@@ -56,7 +56,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
     /// With several disks, one that hangs must not stop the clients of the others, who share the network's thread.
     @Override
     public Pipelining pipelining() {
-        return means.oneDisk() ? Pipelining.SERIAL_INLINE : Pipelining.SERIAL;
+        return dependencies.oneDisk() ? Pipelining.SERIAL_INLINE : Pipelining.SERIAL;
     }
 
     @Override
@@ -127,8 +127,8 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         }
         var fetcher = new PartitionFetcher(sources, request, context.version());
         var atOnce = throttle.atOnce(context.client(), QuotaKey.BYTES_READ_PER_SECOND);
-        var pending = new PendingFetch(means, request, context, fetcher, (int) Math.min(bytesMax, atOnce));
-        var fetched = means.oneDisk() && reachesBack(request) ? beginElsewhere(pending) : pending.begin();
+        var pending = new PendingFetch(dependencies, request, context, fetcher, (int) Math.min(bytesMax, atOnce));
+        var fetched = dependencies.oneDisk() && reachesBack(request) ? beginElsewhere(pending) : pending.begin();
         var login = context.connection().login();
         return fetched.thenApply(reply -> afterWaiting(reply, login));
     }
@@ -149,7 +149,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
 
     private CompletableFuture<Reply> beginElsewhere(PendingFetch pending) {
         return CompletableFuture.completedFuture(pending)
-                .thenComposeAsync(PendingFetch::begin, means.executor())
+                .thenComposeAsync(PendingFetch::begin, dependencies.executor())
                 .exceptionallyCompose(failure -> failure.getCause() instanceof RejectedExecutionException
                         ? CompletableFuture.<Reply>completedFuture(new Reply.Disconnect("the node stops"))
                         : CompletableFuture.<Reply>failedFuture(failure));

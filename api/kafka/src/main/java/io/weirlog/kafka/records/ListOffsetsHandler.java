@@ -63,20 +63,20 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
                 ? IsolationLevel.READ_COMMITTED
                 : IsolationLevel.READ_UNCOMMITTED;
         var answer = new ListOffsetsResponseData();
-        List<CompletableFuture<Void>> looking = new ArrayList<>();
+        List<CompletableFuture<Void>> lookups = new ArrayList<>();
         for (var topic : request.topics()) {
             var entry = new ListOffsetsTopicResponse().setName(topic.name());
             answer.topics().add(entry);
             for (var wanted : topic.partitions()) {
                 var response = new ListOffsetsPartitionResponse().setPartitionIndex(wanted.partitionIndex());
                 entry.partitions().add(response);
-                looking.add(look(topic.name(), wanted, isolation, new Listed(response, context.version())));
+                lookups.add(lookUp(topic.name(), wanted, isolation, new Listed(response, context.version())));
             }
         }
-        return Reply.whenAll(looking, _ -> answer);
+        return Reply.whenAll(lookups, _ -> answer);
     }
 
-    private CompletableFuture<Void> look(
+    private CompletableFuture<Void> lookUp(
             String topic, ListOffsetsPartition wanted, IsolationLevel isolation, Listed listed) {
         var id = partitions.find(topic, wanted.partitionIndex());
         var stale = id.map(known -> partitions.epochError(known, wanted.currentLeaderEpoch()))

@@ -47,20 +47,20 @@ public final class OffsetForLeaderEpochHandler
     @Override
     protected CompletableFuture<Reply> handle(OffsetForLeaderEpochRequestData request, RequestContext context) {
         var answer = new OffsetForLeaderEpochResponseData();
-        List<CompletableFuture<Void>> looking = new ArrayList<>();
+        List<CompletableFuture<Void>> lookups = new ArrayList<>();
         for (var topic : request.topics()) {
             var entry = new OffsetForLeaderTopicResult().setTopic(topic.topic());
             answer.topics().add(entry);
             for (var wanted : topic.partitions()) {
                 var response = new EpochEndOffset().setPartition(wanted.partition());
                 entry.partitions().add(response);
-                looking.add(look(topic.topic(), wanted, response));
+                lookups.add(lookUp(topic.topic(), wanted, response));
             }
         }
-        return Reply.whenAll(looking, _ -> answer);
+        return Reply.whenAll(lookups, _ -> answer);
     }
 
-    private CompletableFuture<Void> look(String topic, OffsetForLeaderPartition wanted, EpochEndOffset response) {
+    private CompletableFuture<Void> lookUp(String topic, OffsetForLeaderPartition wanted, EpochEndOffset response) {
         var id = partitions.find(topic, wanted.partition());
         var stale = id.map(known -> partitions.epochError(known, wanted.currentLeaderEpoch()))
                 .orElse(Errors.UNKNOWN_TOPIC_OR_PARTITION);

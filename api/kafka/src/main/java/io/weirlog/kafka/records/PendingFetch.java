@@ -21,24 +21,28 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
     /// More would keep the network's thread from its other connections.
     private static final int IN_PLACE_PARTITIONS_MAX = 100;
 
-    private final Means means;
+    private final Dependencies dependencies;
     private final FetchRequestData request;
     private final RequestContext context;
     private final PartitionFetcher fetcher;
     private final long bytesMax;
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
 
-    /// @param partitions tell when there is more to read
+    /// @param partitions wake the fetch when there is more to read
     /// @param executor for reads, which may wait for a disk
     /// @param oneDisk whether all partitions lie in one data directory
-    public record Means(
+    public record Dependencies(
             ReplicaManager partitions, Executor executor, ScheduledExecutorService timers, boolean oneDisk) {}
 
     /// @param bytesMax the most that the node answers with
     PendingFetch(
-            Means means, FetchRequestData request, RequestContext context, PartitionFetcher fetcher, int bytesMax) {
-        super(means.timers(), means.executor(), request.minBytes() > 0 ? request.maxWaitMs() : 0);
-        this.means = means;
+            Dependencies dependencies,
+            FetchRequestData request,
+            RequestContext context,
+            PartitionFetcher fetcher,
+            int bytesMax) {
+        super(dependencies.timers(), dependencies.executor(), request.minBytes() > 0 ? request.maxWaitMs() : 0);
+        this.dependencies = dependencies;
         this.request = request;
         this.context = context;
         this.fetcher = fetcher;
@@ -101,16 +105,16 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
 
     @Override
     protected ReplicaManager.Watch watch(FetchedPartition found, Runnable wake) {
-        return found.more().orElseThrow().watch(means.partitions(), wake);
+        return found.more().orElseThrow().watch(dependencies.partitions(), wake);
     }
 
     /// Records that have just been written are in memory, so the connection's thread hardly ever waits for the disk.
     /// With several disks, one that hangs must not stop the clients of the others, who share that thread.
     @Override
     protected Executor reader(List<FetchedPartition> found) {
-        return means.oneDisk() && found.size() <= IN_PLACE_PARTITIONS_MAX
+        return dependencies.oneDisk() && found.size() <= IN_PLACE_PARTITIONS_MAX
                 ? context.connection().thread()
-                : means.executor();
+                : dependencies.executor();
     }
 
     @Override

@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Collects the results of the batches of one Produce request into its response. They arrive in any order, on any
 /// thread.
 final class PendingProduce {
-    /// From this version on, who is at the wrong broker is told of the right one (KIP-951).
+    /// From this version on, a broker that is not the leader names the leader in its response (KIP-951).
     private static final int LEADERS_SINCE = 10;
     /// In this version a batch outside a transaction lets the producer abort and continue. Later ones open it.
     private static final int ABORTABLE_IN = 11;
@@ -106,7 +106,7 @@ final class PendingProduce {
             this.response = response;
         }
 
-        void told(AppendResult outcome) {
+        void complete(AppendResult outcome) {
             switch (outcome) {
                 case AppendResult.NotAppended(AppendRefusal.ByBroker refusal) -> refused(refusal);
                 case AppendResult.Appended appended ->
@@ -153,7 +153,7 @@ final class PendingProduce {
             if (refusal
                     instanceof AppendRefusal.InvalidBatch(BatchCheckResult.Invalid(var _, var message, var records))) {
                 invalid.report(client, topic, id.partition(), message);
-                // Clients tell the application of each record by itself.
+                // Clients report each invalid record to the application separately.
                 response.setErrorMessage(message)
                         .setRecordErrors(records.stream()
                                 .map(record -> new BatchIndexAndErrorMessage()
@@ -165,16 +165,16 @@ final class PendingProduce {
 
         private void failed(Errors error) {
             response.setErrorCode(error.code());
-            // A producer that is not known any more begins anew only if it is told where the log begins.
+            // A producer whose state has expired resets its sequence only if it gets the log start offset.
             if (partitions.view(id) instanceof PartitionView.Leading leading) {
                 response.setLogStartOffset(leading.log().logStartOffset().value());
             }
             if (error == Errors.NOT_LEADER_OR_FOLLOWER && version >= LEADERS_SINCE) {
-                tellLeader();
+                addCurrentLeader();
             }
         }
 
-        private void tellLeader() {
+        private void addCurrentLeader() {
             cluster.leader(id).ifPresent(leader -> {
                 var broker = leader.id().value();
                 response.setCurrentLeader(new LeaderIdAndEpoch()

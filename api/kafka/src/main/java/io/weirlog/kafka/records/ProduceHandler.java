@@ -249,7 +249,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
             RequestContext context,
             PendingProduce.Expected expected) {
         var joins = context.version() >= JOINS_SINCE;
-        Consumer<AppendResult> outcomes = expected::told;
+        Consumer<AppendResult> outcomes = expected::complete;
         var startsAnywhere = false;
         var sequenced = sequenced(batch);
         if (sequenced.isPresent()) {
