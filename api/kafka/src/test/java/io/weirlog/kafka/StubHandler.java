@@ -32,6 +32,7 @@ final class StubHandler extends ApiHandler<ApiMessage, ApiMessage> {
             Pipelining pipelining,
             BiFunction<ApiMessage, RequestContext, CompletableFuture<Reply>> logic) {
         super(key, 0, maxVersion, (data, _) -> wrap(data));
+        requiresOnlyLogin();
         this.pipelining = pipelining;
         this.logic = logic;
     }

@@ -21,6 +21,7 @@ public final class DescribeClusterHandler
 
     public DescribeClusterHandler(ServedBroker broker) {
         super(broker, ApiKeys.DESCRIBE_CLUSTER, 0, 2, (data, _) -> new DescribeClusterResponse(data));
+        requiresOnlyLogin();
         reportsOperations();
     }
 

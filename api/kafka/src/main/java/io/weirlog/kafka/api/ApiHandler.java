@@ -37,6 +37,8 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
     private final List<RequiredPermission.Some> permissions = new ArrayList<>();
     private final List<BiConsumer<Q, RequestAuthorizer>> requestChecks = new ArrayList<>();
     private BiFunction<Q, RequestContext, CompletableFuture<Reply>> itemCheck = this::authorize;
+    private boolean hasItemCheck;
+    private boolean requiresOnlyLogin;
     private boolean reportsOperations;
 
     /// How the requests of one connection follow each other.
@@ -77,6 +79,11 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
         permissions.add(new RequiredPermission.Some(operation, type));
     }
 
+    /// States that the API needs no permission. The port does not open with a handler that states nothing.
+    protected final void requiresOnlyLogin() {
+        requiresOnlyLogin = true;
+    }
+
     /// Requires a permission on the cluster.
     protected final void requires(Operation operation) {
         requires(operation, ResourceType.CLUSTER, _ -> ResourcePattern.CLUSTER_NAME);
@@ -96,6 +103,11 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
             Function<T, String> name,
             Function<R, Collection<E>> entries,
             BiFunction<T, Short, E> denied) {
+        if (hasItemCheck) {
+            throw new IllegalStateException(
+                    "a second list of items would replace the check of the first in " + key.name);
+        }
+        hasItemCheck = true;
         declares(operation, type);
         itemCheck = (request, context) -> filterItems(
                 request,
@@ -218,6 +230,11 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
 
     public Pipelining pipelining() {
         return Pipelining.SERIAL;
+    }
+
+    /// Returns whether the handler has listed a permission, or stated that it needs none.
+    public final boolean declaresAccess() {
+        return requiresOnlyLogin || !permissions.isEmpty();
     }
 
     /// The permissions that are checked. A request that names no resource of a type needs none for that type.

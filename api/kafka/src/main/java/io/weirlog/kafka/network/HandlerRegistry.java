@@ -3,6 +3,7 @@ package io.weirlog.kafka.network;
 import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.kafka.auth.MissingLoginLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.config.AuthMode;
@@ -29,8 +30,17 @@ public final class HandlerRegistry {
         this.authorizer = authorizer;
         this.missingLogins = mode == AuthMode.OBSERVE ? Optional.of(new MissingLoginLog()) : Optional.empty();
         this.versions = new ApiVersionsHandler(byKey.values(), image);
-        handlers.forEach(handler -> byKey.put(handler.key().id, handler));
-        byKey.put(versions.key().id, versions);
+        handlers.forEach(this::add);
+        add(versions);
+    }
+
+    /// A handler whose author forgot its permissions would serve every client that has logged in.
+    private void add(ApiHandler<?, ?> handler) {
+        var key = handler.key();
+        if (!handler.declaresAccess() && !LoginSession.BEFORE_LOGIN.contains(key)) {
+            throw new IllegalStateException("the handler of " + key.name + " declares no permission");
+        }
+        byKey.put(key.id, handler);
     }
 
     public Optional<ApiHandler<?, ?>> find(short key) {
