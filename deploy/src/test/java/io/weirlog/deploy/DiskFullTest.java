@@ -72,7 +72,7 @@ class DiskFullTest {
                 records.fill(taken);
                 records.deleteTopic("large");
                 records.awaitTaken("new");
-                assertTrue(node.output().contains("has room again"), node::output);
+                assertTrue(node.output().contains("has free space again"), node::output);
             });
         }
     }
@@ -85,7 +85,7 @@ class DiskFullTest {
             withNode(disk, logsOnDisk(), (records, node) -> {
                 var taken = fillToTheLastByte(records);
                 records.create("new");
-                assertFalse(node.output().contains("out of service until the node starts again"), node::output);
+                assertFalse(node.output().contains("offline until the node starts again"), node::output);
                 records.deleteTopic("ballast");
                 records.awaitTaken("large");
                 // What nobody knew the outcome of may be there too.
@@ -123,7 +123,7 @@ class DiskFullTest {
             withNode(disk, logsOnDisk(), (records, _) -> taken[0] = fillToTheLastByte(records));
             withNode(disk, logsOnDisk(), (records, node) -> {
                 records.awaitReadable("large", taken[0]);
-                assertFalse(node.output().contains("out of service until the node starts again"), node::output);
+                assertFalse(node.output().contains("offline until the node starts again"), node::output);
                 records.deleteTopic("ballast");
                 records.awaitTaken("large");
                 records.assertReadable("large", 0, taken[0] + 1);

@@ -27,7 +27,7 @@ final class IndexFiles {
         if (found.isPresent()) {
             return found.get();
         }
-        LOG.warn("{}: indexes are missing or damaged, making them anew", segment.file());
+        LOG.warn("{}: indexes are missing or damaged, rebuilding them", segment.file());
         var rebuilt = buildFinished(sizeBytes, false);
         // Reads go on while the disk is full (X2).
         return rebuilt.isPresent() ? rebuilt.get() : buildInMemory(sizeBytes);
@@ -142,7 +142,7 @@ final class IndexFiles {
                 return found;
             }
         }
-        LOG.warn("{}: indexes are missing or damaged, making them anew", segment.file());
+        LOG.warn("{}: indexes are missing or damaged, rebuilding them", segment.file());
         try {
             return build(sizeBytes);
         } catch (DamagedLogException e) {

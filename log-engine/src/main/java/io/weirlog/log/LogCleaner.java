@@ -297,7 +297,7 @@ public final class LogCleaner implements AutoCloseable {
             if (isClosing()) {
                 throw e;
             }
-            LOG.debug("{}: its cleaning was ended, for it is let go", entry.log.name());
+            LOG.debug("{}: cleaning was aborted because the log is being released", entry.log.name());
         } catch (OwnerBusyException e) {
             entry.busyAtNanos = OptionalLong.of(nanoTime.getAsLong());
             LOG.debug("{}", e.getMessage());
@@ -323,9 +323,9 @@ public final class LogCleaner implements AutoCloseable {
             lock.unlock();
         }
         if (e instanceof InvariantViolation) {
-            LOG.error("{}: its compaction contradicts itself and is left alone", entry.log.name(), e);
+            LOG.error("{}: compaction hit an inconsistency; the cleaner skips this log", entry.log.name(), e);
         } else {
-            LOG.warn("{}: it cannot be compacted and is left alone for {}", entry.log.name(), RETRY_AFTER, e);
+            LOG.warn("{}: compaction failed; the cleaner skips this log for {}", entry.log.name(), RETRY_AFTER, e);
         }
     }
 
@@ -372,7 +372,7 @@ public final class LogCleaner implements AutoCloseable {
             try {
                 while (true) {
                     if (closing || entry.removed) {
-                        throw new InterruptedException("the log is to be let go");
+                        throw new InterruptedException("the log is being released");
                     }
                     if (waitNanos <= 0) {
                         return;

@@ -79,7 +79,7 @@ final class LogRetention {
             context.damage().report(e);
             var damaged = view.segment(segment);
             if (reportedBaseOffsets.add(damaged.baseOffset())) {
-                LOG.error("{}; retention goes by the time of the file", e.getMessage());
+                LOG.error("{}; retention uses the file's modification time", e.getMessage());
             }
             return writtenMillis(damaged);
         }
@@ -115,7 +115,7 @@ final class LogRetention {
                 }
             } catch (DamagedLogException e) {
                 context.damage().report(e);
-                LOG.error("{}: no index can be made", view.segment(i).file(), e);
+                LOG.error("{}: cannot build an index", view.segment(i).file(), e);
             } catch (IOException e) {
                 throw state.failed(e);
             }

@@ -388,7 +388,7 @@ final class Segment implements MappedIndexes.Owner {
             return;
         }
         if (!indexesDamaged) {
-            LOG.warn("{}: {}; making the indexes anew", file, reason, error);
+            LOG.warn("{}: {}; rebuilding the indexes", file, reason, error);
         }
         indexesDamaged = true;
         var extent = completed;
@@ -405,7 +405,7 @@ final class Segment implements MappedIndexes.Owner {
     }
 
     private void keepIndexes(DamagedLogException damage) {
-        LOG.error("{}: no index can be made: {}", file, damage.getMessage());
+        LOG.error("{}: cannot build an index: {}", file, damage.getMessage());
         context.damage().report(damage);
         batchesDamaged = true;
         indexesDamaged = false;

@@ -51,7 +51,7 @@ final class TransactionIndexRepair {
         try {
             entries = replay(parts);
         } catch (IOException e) {
-            LOG.error("{}: no transaction index can be made: {}", segment.file(), e.getMessage());
+            LOG.error("{}: cannot build a transaction index: {}", segment.file(), e.getMessage());
             return;
         }
         try {
@@ -87,7 +87,7 @@ final class TransactionIndexRepair {
         var part = parts.getLast();
         var baseOffset = part.segment().baseOffset();
         LOG.warn(
-                "{}: its transaction index is missing or damaged, making it anew",
+                "{}: its transaction index is missing or damaged, rebuilding it",
                 part.segment().file());
         var table = LogProducers.tableAt(
                 snapshots,

@@ -7,8 +7,8 @@ public final class StateDivergedException extends Exception {
 
     public StateDivergedException(long index, String ownHash, String activeHash) {
         super(("M2: the metadata here differ from the active controller's at entry %d (hash %s here, %s there); compare"
-                        + " the voters with \"weirlog metadata hash\", keep the metadata folder of the one that stands"
-                        + " alone, remove it from the quorum and add it again empty")
+                        + " the voters with \"weirlog metadata hash\", keep the metadata directory of the one that differs,"
+                        + " remove it from the quorum and add it again empty")
                 .formatted(index, ownHash, activeHash));
     }
 }

@@ -83,7 +83,7 @@ public final class Pem {
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
         } catch (CertificateException e) {
             throw new TlsFileException(
-                    file + " holds a damaged certificate: get it anew from its authority (" + e.getMessage() + ")", e);
+                    file + " holds a damaged certificate: get another from its authority (" + e.getMessage() + ")", e);
         }
     }
 
@@ -95,7 +95,7 @@ public final class Pem {
             if (label.equals(PRIVATE_KEY)) {
                 key = Optional.of(key(file, decoded(file, blocks.group(2))));
             } else if (label.equals("ENCRYPTED PRIVATE KEY")) {
-                throw new TlsFileException(file + " is encrypted, and there is nobody to ask for its password: decrypt"
+                throw new TlsFileException(file + " is encrypted, which is not supported: decrypt"
                         + " it with: openssl pkcs8 -in " + file.getFileName() + " -out plain.key");
             } else if (label.endsWith(" PRIVATE KEY")) {
                 throw new TlsFileException(file + " holds a key in an old form (" + label + "): convert it with:"
@@ -124,7 +124,7 @@ public final class Pem {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw new TlsFileException(file + " is damaged: what stands between its PEM lines is not base64", e);
+            throw new TlsFileException(file + " is damaged: the text between its PEM markers is not base64", e);
         }
     }
 }

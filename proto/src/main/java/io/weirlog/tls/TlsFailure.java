@@ -64,7 +64,7 @@ public record TlsFailure(Kind kind, String message) {
             return Optional.of(new TlsFailure(Kind.PLAINTEXT, "the other side does not speak TLS"));
         }
         if (message.startsWith("Empty client certificate chain")) {
-            return Optional.of(new TlsFailure(Kind.NO_CERTIFICATE, "the other side shows no certificate"));
+            return Optional.of(new TlsFailure(Kind.NO_CERTIFICATE, "the other side presented no certificate"));
         }
         if (type.contains("Closed") || message.contains("closed")) {
             return Optional.empty();
@@ -83,7 +83,7 @@ public record TlsFailure(Kind kind, String message) {
                 new TlsFailure(
                         Kind.REFUSED_BY_PEER,
                         "the other side refuses the certificate shown to it (" + alert
-                                + "): it is of an authority that it does not trust, not made for this use or port, or for"
+                                + "): it is from an untrusted authority, not valid for this use or port, or for"
                                 + " another host; its log says which");
             case "protocol_version" ->
                 new TlsFailure(

@@ -61,14 +61,14 @@ final class DirectoryFailures implements StorageFailures {
     /// A data directory has failed, by itself or with a log.
     void failed(Path folder, IOException failure) {
         if (SystemLimitException.isCauseOf(failure)) {
-            LOG.warn("{} is none the worse: {}", folder, failure.getMessage());
+            LOG.warn("{} is unaffected: {}", folder, failure.getMessage());
             return;
         }
         if (DiskFull.isCauseOf(failure) || !directories.fail(folder, failure.toString())) {
             return;
         }
         failedAtMillis.put(folder, wallMillis.getAsLong());
-        LOG.error("the data directory {} is out of service until the node starts again", folder, failure);
+        LOG.error("the data directory {} is offline until the node starts again", folder, failure);
         for (var host : hosts) {
             try {
                 host.shard().executeFor(host, () -> host.diskFailures().directoryFailed(folder));
@@ -77,7 +77,7 @@ final class DirectoryFailures implements StorageFailures {
             }
         }
         if (directories.online().isEmpty()) {
-            allGone.accept(new IOException("no data directory is left that works", failure));
+            allGone.accept(new IOException("all data directories have failed", failure));
         }
     }
 }

@@ -52,7 +52,7 @@ final class LogDisposal {
     /// time before the first partition is opened.
     void quarantineUnexpected(Set<String> expected) {
         for (var stray : directories.quarantineUnexpected(expected)) {
-            LOG.warn("the metadata know no partition for a directory; it is kept as {}", stray);
+            LOG.warn("the metadata has no partition for a directory; it is kept as {}", stray);
         }
     }
 
@@ -99,7 +99,7 @@ final class LogDisposal {
             var stray = directories.quarantine(log.directory());
             directories.left(log.directory());
             watermarks.forget(host.assignment().id(), log);
-            LOG.warn("the metadata do not know {} any more; its directory is kept as {}", host.name(), stray);
+            LOG.warn("the metadata no longer lists {}; its directory is kept as {}", host.name(), stray);
         } catch (IOException e) {
             LOG.error("the directory of {} could not be put aside", host.name(), e);
         }

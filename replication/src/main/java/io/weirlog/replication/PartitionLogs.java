@@ -179,7 +179,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     }
 
     private static void stayOut(PartitionHost host, String reason) {
-        LOG.error("{} stays out of service: {}", host.name(), reason);
+        LOG.error("{} stays offline: {}", host.name(), reason);
         host.later(() -> host.stop(reason));
     }
 
@@ -255,7 +255,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 var reason = "its log is opened once its disk has room";
                 retry(host, reason, e, OPEN_AGAIN_MILLIS, () -> openNow(directory, host));
             } else if (DamagedLogException.isCauseOf(e)) {
-                LOG.error("{} is out of service until it is repaired (L3)", host.name(), e);
+                LOG.error("{} is offline until it is repaired (L3)", host.name(), e);
                 repair(directory, host, DamagedLogException.suspectOf(e));
             } else {
                 failures.cannotOpen(directory, e);
@@ -351,7 +351,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private void refused(Path directory, PartitionHost host, LogOpenException refusal) {
         switch (refusal.failure()) {
             case LogOpenFailure.CorruptMiddle corrupt -> {
-                LOG.error("{} is out of service until it is repaired (L3)", host.name(), refusal);
+                LOG.error("{} is offline until it is repaired (L3)", host.name(), refusal);
                 var validEnd = corrupt.validEnd().value();
                 repair(directory, host, OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1));
             }
@@ -408,7 +408,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     /// L3: what is damaged is kept for whoever wants to look at it, and an empty log takes its place.
     private void replace(Path directory, PartitionHost host) {
         try {
-            LOG.warn("{} begins anew; what was damaged is kept as {}", host.name(), directories.quarantine(directory));
+            LOG.warn("{} starts empty; the damaged log is kept as {}", host.name(), directories.quarantine(directory));
             openIn(directory, host);
         } catch (IOException e) {
             failed(host, e);
@@ -470,7 +470,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 shortLogs.hints(directory, assignment, firstEpoch));
         var found = log.recovery();
         if (!found.foreignFiles().isEmpty()) {
-            LOG.warn("{}: files that are not of its log are left alone: {}", directory, found.foreignFiles());
+            LOG.warn("{}: ignoring files that do not belong to its log: {}", directory, found.foreignFiles());
         }
         if (found.cutBytes() > 0) {
             LOG.info("{}: cut {} bytes of a torn end: {}", directory, found.cutBytes(), found.cutReason());
@@ -485,7 +485,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                     try {
                         threads.of(directory).execute(task);
                     } catch (RejectedExecutionException e) {
-                        LOG.debug("files that have left a log are deleted when it is opened again");
+                        LOG.debug("files removed from a log are deleted when it is next opened");
                     }
                 },
                 delayMillis);

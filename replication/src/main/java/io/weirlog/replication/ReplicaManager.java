@@ -608,7 +608,7 @@ public final class ReplicaManager implements AutoCloseable {
     private void awaitQuiet() {
         try {
             if (!execution.await(hosted.quiet(), config.closeGrace().toMillis())) {
-                LOG.warn("closing with appends that are not acknowledged yet: their writers are told so");
+                LOG.warn("closing with appends that are not acknowledged yet: their producers get an error");
             }
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);

@@ -61,11 +61,11 @@ final class ShortLogDetector {
     boolean keepsOut(ShortLog found, PartitionAssignment assignment) {
         var name = assignment.displayName();
         if (!found.mayServe(assignment, self)) {
-            LOG.error("{} is out of service while another replica may have more: {} (L3)", name, found.describe());
+            LOG.error("{} is offline while another replica may have more: {} (L3)", name, found.describe());
             return true;
         }
         if (!assignment.isComplete(self)) {
-            LOG.info("{} is not in sync and copies what it lacks: {}", name, found.describe());
+            LOG.info("{} is not in sync and fetches the missing records: {}", name, found.describe());
         } else if (found.saved().isPresent()) {
             LOG.error(
                     "{} has lost records, and no other replica is known to have them. It continues without them, and"

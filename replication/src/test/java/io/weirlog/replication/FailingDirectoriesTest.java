@@ -198,7 +198,7 @@ class FailingDirectoriesTest {
         disks.fail(disk(ONE, "b"));
         append(ONE, SECOND);
         var end = broker(ONE).failure().get(20, TimeUnit.SECONDS);
-        assertEquals("no data directory is left that works", end.getMessage());
+        assertEquals("all data directories have failed", end.getMessage());
     }
 
     /// The JVM may report it after the log's own work is done, to whoever the owner is working for by then.

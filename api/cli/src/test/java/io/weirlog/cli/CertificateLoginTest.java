@@ -100,7 +100,7 @@ class CertificateLoginTest {
         assertRefused(
                 showing("ann"),
                 ErrorReason.ERROR_REASON_LOGIN_REFUSED,
-                "the certificate of CN=ann stands for no user (auth.certificate.rules)");
+                "the certificate of CN=ann maps to no user (auth.certificate.rules)");
     }
 
     @Test

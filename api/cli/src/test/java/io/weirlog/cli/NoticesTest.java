@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 /// real node gives its notice only while it is open to other machines.
 @Timeout(60)
 class NoticesTest {
-    private static final String OPEN = "whoever reaches 0.0.0.0 may read, write and administer everything";
+    private static final String OPEN = "any client that reaches 0.0.0.0 may read, write and administer everything";
 
     private static final class OpenBroker extends ClusterServiceGrpc.ClusterServiceImplBase {
         private final List<HealthProblem> problems;

@@ -271,7 +271,7 @@ class TransactionalProducerTest {
                                 .anyMatch(one -> one.transactionalId().equals(name)));
                         node.client().transactions().abort(name);
                     }));
-            assertTrue(failure.getMessage().contains("by hand"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("an operator aborted it"), failure.getMessage());
             producer.run(transaction -> transaction.send(out(), "a"));
         }
         awaitCommitted(List.of("a"));

@@ -11,7 +11,7 @@ final class Checks {
 
     static Duration positive(String name, Duration value) {
         if (value.isZero()) {
-            throw new IllegalArgumentException(name + " must be longer than nothing");
+            throw new IllegalArgumentException(name + " must be positive");
         }
         return notNegative(name, value);
     }

@@ -42,7 +42,7 @@ record ClientLogin(Supplier<ClientInterceptor> perChannel) {
     /// @throws IllegalArgumentException if it cannot be a token
     private static String checked(String token) {
         if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-            throw new IllegalArgumentException("a token has no spaces, and none of its characters is beyond ASCII");
+            throw new IllegalArgumentException("a token must be ASCII without spaces");
         }
         return token;
     }
@@ -74,7 +74,7 @@ record ClientLogin(Supplier<ClientInterceptor> perChannel) {
                 headers = headers(checked(source.get()));
             } catch (RuntimeException e) {
                 applier.fail(Status.UNAUTHENTICATED
-                        .withDescription("there is no token to show")
+                        .withDescription("there is no token to send")
                         .withCause(e));
                 return;
             }

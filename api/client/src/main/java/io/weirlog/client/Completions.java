@@ -100,7 +100,7 @@ final class Completions {
                 Status.Code.ABORTED,
                 ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE,
                 "an attempt to send it was not answered, and since earlier records of the partition are missing it"
-                        + " cannot be sent again under its number");
+                        + " cannot be resent with its sequence number");
     }
 
     static Problem transactionOver() {

@@ -150,7 +150,7 @@ public final class ConsumerOptions {
             for (var partition : partitions.keySet()) {
                 if (topics.contains(partition.topic())) {
                     throw new IllegalArgumentException(
-                            "topic " + partition.topic() + " is read whole: leave its partitions out");
+                            "topic " + partition.topic() + " is read whole: do not also list its partitions");
                 }
             }
             return new ConsumerOptions(this);

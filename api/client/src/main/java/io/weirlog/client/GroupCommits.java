@@ -37,7 +37,7 @@ final class GroupCommits {
         return Problems.problem(
                 Status.Code.ABORTED,
                 ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED,
-                why + ": whoever owns the partitions now reads from the last commit that was made");
+                why + ": the new owner of the partitions reads from the last successful commit");
     }
 
     /// A new stream begins.

@@ -199,7 +199,7 @@ final class GroupCommitter {
             }
             await(session.commits().settled(), remaining(untilNanos));
         } catch (WeirlogException e) {
-            LOG.warn("{} were let go without a commit: {}", partitions, e.getMessage());
+            LOG.warn("{} were revoked without a commit: {}", partitions, e.getMessage());
         }
     }
 

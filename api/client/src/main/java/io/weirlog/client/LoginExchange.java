@@ -75,7 +75,7 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
                     response.getToken(),
                     System.nanoTime() + (renewal.compareTo(RENEWAL_MIN) < 0 ? RENEWAL_MIN : renewal).toNanos()));
         } else {
-            fail("the broker does not know the user: it may be somebody else's");
+            fail("the broker does not know the user: it may belong to another cluster");
         }
     }
 

@@ -88,7 +88,7 @@ final class MetadataCache {
         return WeirlogException.of(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                "the partitions of topic " + topic + " are not known yet, and there is no time to wait for them:"
+                "the partitions of topic " + topic + " are not known yet, and the call cannot wait for them:"
                         + " try again in a moment",
                 Map.of("topic", topic)));
     }

@@ -65,7 +65,7 @@ final class OpenTransaction implements Transaction, SendCallback {
 
     private void checkUsable() {
         if (!Thread.currentThread().equals(thread)) {
-            throw new IllegalStateException("a transaction is for the thread that runs its block");
+            throw new IllegalStateException("only the thread that runs a transaction's block may use it");
         }
         throwTold();
         if (over) {

@@ -166,7 +166,7 @@ public final class PartitionImport implements AutoCloseable {
                 again(Problems.problem(
                         Status.Code.UNAVAILABLE,
                         ErrorReason.ERROR_REASON_SHUTTING_DOWN,
-                        current.address() + " is going to stop"));
+                        current.address() + " is shutting down"));
             } else if (event.get() instanceof ImportStream.Ended ended) {
                 if (RetryPolicy.isConnectionLoss(ended.problem())) {
                     calls.connections().unreachable(current.address(), current.channel());
@@ -285,7 +285,7 @@ public final class PartitionImport implements AutoCloseable {
 
     /// Ends the stream. After a pause, the next one sends all batches under way again.
     private void again(Problem problem) throws InterruptedException {
-        leave("it is tried anew");
+        leave("retrying");
         attempts++;
         underWay.forEach(batch -> batch.answer = Optional.empty());
         if (System.nanoTime() - progressNanos >= PATIENCE.toNanos()) {

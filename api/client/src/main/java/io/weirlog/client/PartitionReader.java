@@ -86,7 +86,7 @@ final class PartitionReader {
                         Status.Code.INTERNAL,
                         ErrorReason.ERROR_REASON_UNSPECIFIED,
                         "records of " + reading.partition() + " from offset " + reading.position()
-                                + " on cannot be read here (" + cause + "): the next poll tries it again"),
+                                + " on cannot be read here (" + cause + "): the next poll retries"),
                 cause);
     }
 

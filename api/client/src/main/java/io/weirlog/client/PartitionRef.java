@@ -9,7 +9,7 @@ public record PartitionRef(String topic, int partition) implements Comparable<Pa
 
     public PartitionRef {
         if (partition < 0) {
-            throw new IllegalArgumentException("partitions count from 0, " + partition + " is none");
+            throw new IllegalArgumentException("partitions start at 0; " + partition + " is invalid");
         }
     }
 

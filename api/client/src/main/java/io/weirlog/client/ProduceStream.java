@@ -242,7 +242,7 @@ final class ProduceStream {
     /// that, or with more than was asked for, and the call would last as long as the connection.
     void finish() {
         if (gaveUp) {
-            cancel("nobody waits for the rest of the answers");
+            cancel("the remaining responses are no longer needed");
             return;
         }
         phase = Phase.ENDED;

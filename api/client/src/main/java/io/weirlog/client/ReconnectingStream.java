@@ -138,7 +138,7 @@ final class ReconnectingStream {
                     ? Long.MAX_VALUE
                     : Math.max(shortestSilenceNanos(), SILENT_HEARTBEATS_MAX * heartbeatNanos);
         } else if (message.hasDraining()) {
-            LOG.info("{} is going to stop: reading on elsewhere", current.address());
+            LOG.info("{} is shutting down: reading from another broker", current.address());
             // Behind the same address there may be others, but not at the end of this connection.
             connections.unreachable(current.address(), current.channel());
             if (owner.leavesAtOnce(message.getDraining())) {

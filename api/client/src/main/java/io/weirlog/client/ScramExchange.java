@@ -45,7 +45,7 @@ final class ScramExchange {
         var theirs = attributes.getOrDefault("r", "");
         int iterations = Integer.parseInt(attributes.getOrDefault("i", "0"));
         if (!theirs.startsWith(nonce) || iterations < ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
-            throw new IllegalArgumentException("the broker's challenge is not one to be answered");
+            throw new IllegalArgumentException("the broker's SCRAM challenge is invalid");
         }
         var salted = keys.salted(password, Base64.getDecoder().decode(attributes.getOrDefault("s", "")), iterations);
         var withoutProof = "c=biws,r=" + theirs;

@@ -36,7 +36,7 @@ final class SecureChannels {
 
     NettyChannelBuilder to(Address address) {
         if (keys.reload() instanceof TlsKeys.Reload.Failed failed) {
-            LOG.warn("the TLS files have changed but cannot be used; the former stay in use: {}", failed.message());
+            LOG.warn("the TLS files have changed but cannot be used; keeping the old ones: {}", failed.message());
         }
         return address.channel().sslContext(context);
     }

@@ -140,7 +140,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
                 turn();
             }
         } catch (RuntimeException | Error e) {
-            LOG.error("the producer failed and ends", e);
+            LOG.error("the producer failed and is stopping", e);
             throw e;
         } finally {
             end();
@@ -303,7 +303,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
 
     @Override
     public void draining(ProduceStream stream) {
-        LOG.info("{} is going to stop: going on elsewhere", stream.address());
+        LOG.info("{} is shutting down: switching to another broker", stream.address());
         routes.draining(stream);
         activeTopics().forEach(refresh::want);
     }

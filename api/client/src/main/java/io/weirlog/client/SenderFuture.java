@@ -40,8 +40,8 @@ class SenderFuture<T> extends CompletableFuture<T> {
     private void checkThread() {
         if (!isDone() && thread.isCurrent()) {
             throw new IllegalStateException(
-                    "what follows an acknowledgement runs on the producer's thread, and would wait"
-                            + " for itself here: compose the futures, or use thenApplyAsync and the like");
+                    "this callback runs on the producer's thread, so waiting here would deadlock:"
+                            + " compose the futures, or use thenApplyAsync and the like");
         }
     }
 }

@@ -14,7 +14,7 @@ public sealed interface StartAt {
     record AtOffset(long offset) implements StartAt {
         public AtOffset {
             if (offset < 0) {
-                throw new IllegalArgumentException("offsets count from 0, " + offset + " is none");
+                throw new IllegalArgumentException("offsets start at 0; " + offset + " is invalid");
             }
         }
     }

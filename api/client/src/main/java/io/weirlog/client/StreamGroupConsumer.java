@@ -66,7 +66,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     public List<ConsumerRecord> poll(Duration wait) {
         return use.alone(() -> {
             if (polling) {
-                throw new IllegalStateException("what a poll calls, or hands records to, must not poll");
+                throw new IllegalStateException("a callback or record handler of a poll must not poll");
             }
             polling = true;
             poller = Thread.currentThread();
@@ -334,7 +334,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
             session.leaveWithin(CLOSE_TIMEOUT);
             tellChanges();
         } catch (Throwable e) {
-            LOG.warn("group {} is left all the same: {}", options.groupId(), e.toString());
+            LOG.warn("leaving group {} anyway: {}", options.groupId(), e.toString());
         }
     }
 }

@@ -165,7 +165,7 @@ final class StreamProducer implements Producer {
                 "the producer's buffer of " + options.bufferBytes() + " bytes was full for "
                         + options.maxBlock().toMillis()
                         + " ms: "
-                        + heldUp().orElse("the brokers take less than is sent; send slower or make bufferBytes larger"),
+                        + heldUp().orElse("the brokers cannot keep up; send slower or make bufferBytes larger"),
                 Map.of("limit", "bufferBytes")));
     }
 
@@ -174,7 +174,7 @@ final class StreamProducer implements Producer {
         var heldUp = sender.heldUp();
         return heldUp.compareTo(HELD_UP_MIN) < 0
                 ? Optional.empty()
-                : Optional.of("a callback, or what follows a record's future, has blocked the producer's thread for "
+                : Optional.of("a callback, or a stage of a record's future, has blocked the producer's thread for "
                         + heldUp.toMillis() + " ms: let it run on a thread of its own");
     }
 
@@ -216,7 +216,7 @@ final class StreamProducer implements Producer {
     @Override
     public void flush(Duration timeout) {
         if (sender.isSenderThread()) {
-            throw new IllegalStateException("flush() from a callback would wait for itself");
+            throw new IllegalStateException("flush() from a callback would deadlock");
         }
         flushes.incrementAndGet();
         sender.hurry(true);
@@ -243,7 +243,7 @@ final class StreamProducer implements Producer {
                 Status.Code.DEADLINE_EXCEEDED,
                 ErrorReason.ERROR_REASON_TIMED_OUT,
                 "some records were not done after " + timeout.toMillis() + " ms; "
-                        + heldUp().orElse("they go on being sent"),
+                        + heldUp().orElse("they are still being sent"),
                 Map.of("timeout_millis", Long.toString(timeout.toMillis())));
     }
 

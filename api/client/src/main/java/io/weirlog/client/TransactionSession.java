@@ -191,7 +191,7 @@ final class TransactionSession {
 
     private WeirlogException inDoubt(WeirlogException why) {
         return new TransactionInDoubtException(
-                "nobody has said within " + options.timeout().toMillis() + " ms whether the transaction of '"
+                "it is still unknown after " + options.timeout().toMillis() + " ms whether the transaction of '"
                         + options.transactionalId() + "' is committed: close the producer and make a new one ("
                         + why.getMessage() + ")",
                 why.problem(),
@@ -205,7 +205,7 @@ final class TransactionSession {
             var cause = elapsedNanos >= options.timeout().toNanos()
                     ? "it was open for longer than its timeout of "
                             + options.timeout().toMillis() + " ms"
-                    : "somebody has aborted it by hand";
+                    : "an operator aborted it";
             var aborted = Problems.problem(
                     Status.Code.ABORTED,
                     ErrorReason.ERROR_REASON_TRANSACTION_ABORTED,

@@ -91,7 +91,7 @@ public final class TransactionalProducer implements AutoCloseable {
     public <E extends Exception> int transform(
             GroupConsumer consumer, Duration timeout, RecordsTransformer<E> transformer) throws E {
         if (!(consumer instanceof StreamGroupConsumer reading)) {
-            throw new IllegalArgumentException("the consumer must be one of WeirlogClient.groupConsumer");
+            throw new IllegalArgumentException("the consumer must come from WeirlogClient.groupConsumer");
         }
         try {
             return reading.deal(

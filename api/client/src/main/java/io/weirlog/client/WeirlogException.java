@@ -104,8 +104,7 @@ public class WeirlogException extends RuntimeException {
         }
         if (speaksOtherwise(failure)) {
             return problem.toBuilder()
-                    .setMessage(what
-                            + ": something else than gRPC answers there: use the port for clients, by default 7171")
+                    .setMessage(what + ": that port does not speak gRPC: use the port for clients, by default 7171")
                     .build();
         }
         if (problem.getCode() == Status.Code.UNIMPLEMENTED.value()) {

@@ -127,7 +127,7 @@ class PasswordLoginTest {
             token.set("not one");
             var refused =
                     assertThrows(WeirlogException.class, () -> client.admin().listTopics());
-            assertTrue(refused.getMessage().contains("a token has no spaces"), refused.getMessage());
+            assertTrue(refused.getMessage().contains("a token must be ASCII without spaces"), refused.getMessage());
         }
     }
 }

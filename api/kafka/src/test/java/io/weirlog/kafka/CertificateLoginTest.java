@@ -113,7 +113,7 @@ class CertificateLoginTest {
             var admin = Admins.of(node, showing("ann"));
             try {
                 var names = admin.listTopics().names();
-                var reason = "the certificate of CN=ann stands for no user (auth.certificate.rules)";
+                var reason = "the certificate of CN=ann maps to no user (auth.certificate.rules)";
                 await(() -> log.containing("was disconnected").toString().contains(reason));
                 await(() -> !trail.containing(reason).isEmpty());
                 assertFalse(names.isDone());

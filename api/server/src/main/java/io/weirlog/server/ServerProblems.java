@@ -92,7 +92,7 @@ public final class ServerProblems {
                 Status.Code.OUT_OF_RANGE,
                 ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                 "offset " + offset + " of partition " + partition + " of topic '" + topic
-                        + "' is beyond the end of its log, " + end + ": commit what was read",
+                        + "' is beyond the end of its log, " + end + ": commit only offsets that were read",
                 Map.of(
                         "topic", topic,
                         "partition", Integer.toString(partition),
@@ -106,7 +106,7 @@ public final class ServerProblems {
                 Status.Code.OUT_OF_RANGE,
                 ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                 "records before offset " + offset + " cannot be deleted: the log has [" + start + ", " + end
-                        + "); the high watermark " + end + " is the most that can be asked for",
+                        + "); the high watermark " + end + " is the highest offset allowed",
                 Map.of(
                         "offset", Long.toString(offset),
                         "log_start_offset", start.toString(),
@@ -149,7 +149,7 @@ public final class ServerProblems {
                 Status.Code.OUT_OF_RANGE,
                 ErrorReason.ERROR_REASON_TRUNCATED,
                 "the log was truncated below offset " + offset + ": leader epoch " + epoch + " ends at " + epochEnd
-                        + "; read on from there",
+                        + "; resume from there",
                 Map.of("end_offset", epochEnd.toString(), "leader_epoch", Integer.toString(epoch)));
     }
 
@@ -179,8 +179,8 @@ public final class ServerProblems {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_NO_LEADER,
-                "no leader was elected: of the brokers in service, " + silent
-                        + " did not say how far their logs go, and may have the most complete one: try again,"
+                "no leader was elected: of the unfenced brokers, " + silent
+                        + " did not report their log end offsets, and may have the most complete one: try again,"
                         + " or stop them"));
     }
 
@@ -211,7 +211,7 @@ public final class ServerProblems {
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE,
                 "the producer has appended other records under the sequence " + found + ", and its next one is "
-                        + expected + ": give each record a number of its own, and each writer a name of its own",
+                        + expected + ": use a unique sequence for each record and a unique name for each writer",
                 Map.of("expected", Integer.toString(expected), "found", Integer.toString(found)));
     }
 
@@ -219,7 +219,7 @@ public final class ServerProblems {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER,
-                "nothing is known of the producer, and its first records have the sequence 0, not " + found
+                "the producer is unknown, so its first sequence must be 0, not " + found
                         + ": it was idle for longer than producer.id.expiration.ms, or earlier records never came;"
                         + " begin again with sequence 0, in a new producer epoch",
                 Map.of("found", Integer.toString(found)));
@@ -239,14 +239,14 @@ public final class ServerProblems {
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_BATCH_REFUSED,
                 "the producer has had a transaction open since offset " + transactionStart
-                        + ": what it sends must belong to it, or come after its end");
+                        + ": its records must be transactional until that transaction ends");
     }
 
     public static Problem transactionalBatch() {
         return Problems.problem(
                 Status.Code.INVALID_ARGUMENT,
                 ErrorReason.ERROR_REASON_BATCH_REFUSED,
-                "`transactional_id` goes with batches that have the transactional bit, and with no others");
+                "`transactional_id` must be set if and only if the batch is transactional");
     }
 
     public static Problem transactionNotOpen() {
@@ -260,7 +260,7 @@ public final class ServerProblems {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_TRANSACTION_UNCONFIRMED,
-                "nobody could say in time whether the transaction is open (" + why + "): try again"));
+                "could not verify in time that the transaction is open (" + why + "): try again"));
     }
 
     public static Problem overloaded(String limit) {
@@ -291,8 +291,8 @@ public final class ServerProblems {
                 Problems.problem(
                         Status.Code.RESOURCE_EXHAUSTED,
                         ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
-                        "the client is beyond its quota " + name + ": try again in " + (wait.toMillis() / 1000 + 1)
-                                + " s; `weirlog quota list` tells the quotas",
+                        "the client has exceeded its quota " + name + ": try again in " + (wait.toMillis() / 1000 + 1)
+                                + " s; `weirlog quota list` shows the quotas",
                         Map.of("quota", name)),
                 Math.max(1, wait.toMillis()));
     }
@@ -307,7 +307,7 @@ public final class ServerProblems {
                                 + "' has no more than disk.reserve, "
                                 + reserveBytes
                                 + " bytes, left: nothing was appended. Delete topics or records, or shorten their"
-                                + " retention, or enlarge the disk; appends are taken again as soon as there is room",
+                                + " retention, or enlarge the disk; appends resume as soon as there is space",
                         Map.of(
                                 "topic", topic,
                                 "partition", Integer.toString(partition),
@@ -319,7 +319,7 @@ public final class ServerProblems {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_SHUTTING_DOWN,
-                "the broker is stopping: go on with another one, or with this one when it is back"));
+                "the broker is stopping: use another broker, or retry after its restart"));
     }
 
     public static Problem starting() {
@@ -334,7 +334,7 @@ public final class ServerProblems {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                "topic '" + topic + "' is the cluster's own: it can be read, and nothing else",
+                "topic '" + topic + "' is internal and read-only",
                 Map.of("topic", topic));
     }
 
@@ -344,7 +344,7 @@ public final class ServerProblems {
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
                 "at feature level " + featureLevel + " the name '" + topic
-                        + "' is the cluster's own: copy that topic to another name if you need it, and delete it first",
+                        + "' is reserved: copy that topic to another name if you need it, and delete it first",
                 Map.of("topic", topic));
     }
 

@@ -179,7 +179,7 @@ class ConsoleOverHttpTest {
                 BodyHandlers.ofString());
         write("followed", 1, "new");
         assertEquals(List.of("new"), texts(ok(waiting.join()), "records", "value"));
-        assertRefused(400, "former answer", get(1, "/v1/topics/followed/search?next=x"));
+        assertRefused(400, "previous response", get(1, "/v1/topics/followed/search?next=x"));
         assertRefused(400, "0 to 1", get(1, "/v1/topics/followed/search?partitions=2"));
         assertRefused(400, "2026-01-31", get(1, "/v1/topics/followed/search?from=yesterday"));
     }
@@ -212,7 +212,8 @@ class ConsoleOverHttpTest {
         }
         var answer = post(1, "/v1/topics/orders/search", "{\"next\": \"" + positions + "\", \"max_records\": 5}");
         assertEquals(0, ok(answer).getAsJsonArray("records").size());
-        assertRefused(400, "former answer", post(1, "/v1/topics/orders/search", "{\"next\": \"" + positions + ",x\"}"));
+        assertRefused(
+                400, "previous response", post(1, "/v1/topics/orders/search", "{\"next\": \"" + positions + ",x\"}"));
         assertRefused(400, "nxet", post(1, "/v1/topics/orders/search", "{\"nxet\": \"0:0\"}"));
     }
 

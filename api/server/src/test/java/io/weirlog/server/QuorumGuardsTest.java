@@ -129,7 +129,7 @@ class QuorumGuardsTest {
             var broker = assertThrows(
                     NodeStartException.class,
                     () -> Node.start(cluster.config(2)).close());
-            assertTrue(String.valueOf(broker.getMessage()).contains("the metadata do not know broker 2"));
+            assertTrue(String.valueOf(broker.getMessage()).contains("the metadata has no broker 2"));
 
             cluster.stop(1);
             cluster.with(1, ConfigKeys.CONTROLLER_QUORUM, quorum).with(1, ConfigKeys.ROLES, "broker");

@@ -108,7 +108,7 @@ class ControllerValuesTest {
             stop(servers, 3);
             var refused = servers.launchAmong(3, SEPARATE);
             assertNotEquals(0, refused.exitCode(), refused::output);
-            assertTrue(refused.output().contains("the metadata do not know broker 3"), refused::output);
+            assertTrue(refused.output().contains("the metadata has no broker 3"), refused::output);
             stop(servers, 1);
             var controller = servers.launchBroker(1, SEPARATE);
             assertNotEquals(0, controller.exitCode(), controller::output);

@@ -140,7 +140,9 @@ class ControllersAwayTest {
         for (int id = 1; id <= BROKERS; id++) {
             servers.run(id).line(line -> line.contains("is the active controller, after"));
             var said = servers.run(id).lines();
-            assertTrue(said.stream().noneMatch(line -> line.contains("out of service")), () -> "" + said);
+            assertTrue(
+                    said.stream().noneMatch(line -> line.matches(".*(this broker is fenced|is offline).*")),
+                    () -> "" + said);
             assertTrue(said.size() - linesBefore.get(id - 1) <= LINES_MAX, () -> "too much is said: " + said);
         }
         try (var client = client(servers)) {

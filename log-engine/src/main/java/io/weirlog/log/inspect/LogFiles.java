@@ -182,7 +182,7 @@ public record LogFiles(Path directory, List<Long> segments) {
     static ByteBuffer readSmall(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
             if (channel.size() > SMALL_BYTES_MAX) {
-                throw new IOException(file + " has " + channel.size() + " bytes, far too many for what it should be");
+                throw new IOException(file + " has " + channel.size() + " bytes, far too many for such a file");
             }
             var bytes = ByteBuffer.allocate((int) channel.size());
             while (bytes.hasRemaining() && channel.read(bytes) >= 0) {

@@ -168,7 +168,7 @@ public final class FileStorage implements Storage {
                     if (target.isOpen()) {
                         throw e;
                     }
-                    throw new IOException("nobody takes the bytes of " + file + " any more", e);
+                    throw new IOException("the receiver does not accept the bytes of " + file + " any more", e);
                 }
             });
         }

@@ -82,7 +82,7 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
             opened.sync();
             return Optional.of(opened);
         } catch (IOException e) {
-            LOG.warn("{}: each file is synced by itself, for the file system has failed before", directory, e);
+            LOG.warn("{}: each file is synced separately, because the file system has failed before", directory, e);
             opened.close();
             return Optional.empty();
         }
@@ -150,7 +150,7 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
                         linker.downcallHandle(
                                 library.findOrThrow("strerror"), FunctionDescriptor.of(ADDRESS, JAVA_INT))));
             } catch (UnsupportedOperationException | IllegalCallerException | NoSuchElementException e) {
-                LOG.warn("syncfs cannot be called: each file is synced by itself", e);
+                LOG.warn("syncfs cannot be called: each file is synced separately", e);
                 return Optional.empty();
             }
         }

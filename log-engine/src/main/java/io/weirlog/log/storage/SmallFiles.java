@@ -161,7 +161,7 @@ public final class SmallFiles {
         try (var in = storage.openForRead(file)) {
             var sizeBytes = in.sizeBytes();
             if (sizeBytes > BYTES_MAX) {
-                throw new IOException(file + " has " + sizeBytes + " bytes, far too many for what it should be");
+                throw new IOException(file + " has " + sizeBytes + " bytes, far too many for such a file");
             }
             var bytes = new byte[(int) sizeBytes];
             in.read(0, ByteBuffer.wrap(bytes));

@@ -131,7 +131,7 @@ final class AccessRecords {
         try {
             return HostPattern.of(record.getAddress().toByteArray(), record.getPrefixBits());
         } catch (IllegalArgumentException e) {
-            throw new MalformedRecordException("a rule for an address that cannot be", e);
+            throw new MalformedRecordException("a rule for an invalid address", e);
         }
     }
 

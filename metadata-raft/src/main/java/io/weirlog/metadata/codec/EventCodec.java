@@ -68,7 +68,7 @@ public final class EventCodec {
         try {
             return decoded(record);
         } catch (InvariantViolation e) {
-            throw new MalformedRecordException("a metadata event that contradicts itself", e);
+            throw new MalformedRecordException("an inconsistent metadata event", e);
         }
     }
 

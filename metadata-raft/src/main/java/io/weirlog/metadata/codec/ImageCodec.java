@@ -127,7 +127,7 @@ final class ImageCodec {
                             ? Optional.of(new LeaderEpoch(record.getCleanSinceEpoch()))
                             : Optional.empty());
         } catch (InvariantViolation e) {
-            throw new MalformedRecordException("a partition that contradicts itself", e);
+            throw new MalformedRecordException("an inconsistent partition", e);
         }
     }
 

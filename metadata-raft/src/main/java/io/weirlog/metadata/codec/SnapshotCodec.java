@@ -64,7 +64,7 @@ public final class SnapshotCodec {
         try {
             return state(SnapshotRecord.parseFrom(file));
         } catch (InvalidProtocolBufferException | InvariantViolation e) {
-            throw new MalformedRecordException("a metadata snapshot that contradicts itself", e);
+            throw new MalformedRecordException("an inconsistent metadata snapshot", e);
         }
     }
 

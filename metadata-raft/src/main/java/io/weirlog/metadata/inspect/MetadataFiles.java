@@ -47,7 +47,7 @@ public final class MetadataFiles {
             }
         }
         throw new MetadataFilesException(
-                "there are no metadata in " + folder + ": give the data folder of a node that is or was a controller");
+                "there is no metadata in " + folder + ": give the data directory of a current or former controller");
     }
 
     private static Optional<Path> group(Path raft) throws IOException {
@@ -185,7 +185,7 @@ public final class MetadataFiles {
             var state = SnapshotCodec.decode(snapshot);
             return new Known(state.index(), SnapshotCodec.hash(state), 0, MetadataImage.of(state));
         } catch (MalformedRecordException e) {
-            throw new MetadataFilesException("what the node sent is no metadata snapshot: " + e.getMessage());
+            throw new MetadataFilesException("the node sent an invalid metadata snapshot: " + e.getMessage());
         }
     }
 

@@ -44,7 +44,7 @@ public final class RaftLogRepair {
                 boolean last = file.equals(logFiles.getLast());
                 if (!last || torn.entriesBehind() > 0) {
                     throw new MetadataFilesException(
-                            "%s is damaged at %d and whole entries follow: that is no torn end, and cutting would lose them; restore the metadata folder from a copy"
+                            "%s is damaged at %d and whole entries follow: this is not a torn write, and cutting would lose them; restore the metadata directory from a copy"
                                     .formatted(file, torn.position()));
                 }
                 checkAlone(files);
@@ -60,7 +60,7 @@ public final class RaftLogRepair {
         var voters = files.voters().map(Entry.Voters::voters);
         if (voters.isPresent() && voters.get().size() > 1) {
             throw new MetadataFilesException(
-                    "this voter is one of several (%s), and may have promised what it would forget; remove it (weirlog controller remove), move its metadata folder away, and add it again"
+                    "this voter is one of several (%s), and could lose entries that it has acknowledged; remove it (weirlog controller remove), move its metadata directory away, and add it again"
                             .formatted(voters.get()));
         }
     }

@@ -30,13 +30,12 @@ public final class SoleVoter {
     private static Result make(Path metadata, MetadataFiles files, boolean dryRun)
             throws IOException, MetadataFilesException {
         var voter = MetadataQuorum.formerVoter(metadata)
-                .orElseThrow(() -> new MetadataFilesException(metadata + " does not say whose it is"));
+                .orElseThrow(() -> new MetadataFilesException(metadata + " does not name its node"));
         if (MetadataQuorum.formerState(metadata) == PreviousVoterState.REMOVED) {
             throw new MetadataFilesException(
-                    "node " + voter + " was removed from the controllers: what it holds is old");
+                    "node " + voter + " was removed from the controllers: its metadata is stale");
         }
-        var voters = files.voters()
-                .orElseThrow(() -> new MetadataFilesException("this node has never heard of any controllers"));
+        var voters = files.voters().orElseThrow(() -> new MetadataFilesException("this node knows no controllers"));
         var address = Optional.ofNullable(voters.addresses().get(voter))
                 .orElseThrow(() -> new MetadataFilesException(
                         "node " + voter + " does not vote; the controllers are " + voters.voters()));

@@ -21,7 +21,7 @@ final class StoppedNode {
         var metadata = Files.isDirectory(folder.resolve("metadata")) ? folder.resolve("metadata") : folder;
         var lockFile = metadata.resolve("lock");
         if (!Files.exists(lockFile)) {
-            throw new MetadataFilesException("there are no metadata in " + folder);
+            throw new MetadataFilesException("there is no metadata in " + folder);
         }
         try (var lock = new DirectoryLock(lockFile)) {
             if (!lock.tryAcquire()) {

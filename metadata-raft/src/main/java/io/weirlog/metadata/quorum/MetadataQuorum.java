@@ -195,7 +195,7 @@ public final class MetadataQuorum implements AutoCloseable {
         try {
             folder.close();
         } catch (UncheckedIOException e) {
-            LOG.warn("the metadata folder's lock did not close", e);
+            LOG.warn("the metadata directory's lock did not close", e);
         }
     }
 

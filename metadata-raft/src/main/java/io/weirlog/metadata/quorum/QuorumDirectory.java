@@ -47,7 +47,7 @@ final class QuorumDirectory implements AutoCloseable {
             }
             return folder;
         } catch (IOException e) {
-            var message = "cannot use the metadata folder " + config.directory() + ": " + e;
+            var message = "cannot use the metadata directory " + config.directory() + ": " + e;
             throw new QuorumStartException(Reason.FOLDER_UNUSABLE, message, e);
         }
     }
@@ -134,21 +134,21 @@ final class QuorumDirectory implements AutoCloseable {
         if (membership == Membership.REMOVED) {
             throw refused(
                     Reason.REMOVED_FROM_QUORUM,
-                    "is that of a voter that was removed from the quorum",
-                    "; take \"controller\" out of the node's roles, or move the folder away and add the node again");
+                    "belongs to a voter that was removed from the quorum",
+                    "; take \"controller\" out of the node's roles, or move the directory away and add the node again");
         }
         var votes = raftDirectory().resolve(config.clusterId().toString()).resolve("current/raft-meta");
         if (!Files.exists(votes)) {
             throw refused(
                     Reason.VOTER_STATE_GONE,
-                    "is that of a voter whose Raft log is gone",
-                    "; this voter must not vote as if nothing had happened: remove it from the quorum, and let the node"
-                            + " join again with an empty folder (or put the lost folder back)");
+                    "belongs to a voter whose Raft log is gone",
+                    "; this voter must not vote: remove it from the quorum, and let the node"
+                            + " join again with an empty directory (or restore the lost directory)");
         }
     }
 
     private QuorumStartException refused(Reason reason, String what, String remedy) {
-        var message = "the metadata folder " + config.directory() + " " + what + remedy;
+        var message = "the metadata directory " + config.directory() + " " + what + remedy;
         return new QuorumStartException(reason, message, null);
     }
 }

@@ -40,7 +40,7 @@ final class QuorumMeters implements AutoCloseable {
                 "weirlog.metadata.active.controller",
                 "1 on the active controller, 0 elsewhere",
                 () -> node.role() instanceof QuorumRole.Active ? 1 : 0);
-        gauge("weirlog.metadata.term", "The newest election known here", () -> quorum(QuorumDescription::term));
+        gauge("weirlog.metadata.term", "The latest Raft term known here", () -> quorum(QuorumDescription::term));
         gauge(
                 "weirlog.metadata.election.timeout.seconds",
                 "The election timeout in force, which grows while elections keep failing",
@@ -86,7 +86,7 @@ final class QuorumMeters implements AutoCloseable {
             var tags = List.of(Tag.of("voter", id.toString()));
             if (registry.find("weirlog.metadata.voter.lag.entries").tags(tags).gauge() == null) {
                 kept(Gauge.builder("weirlog.metadata.voter.lag.entries", () -> voter(id, Progress::lagEntries))
-                        .description("Entries that a voter is not known to have")
+                        .description("Entries that a voter has not acknowledged")
                         .tags(tags)
                         .register(registry));
                 kept(Gauge.builder(

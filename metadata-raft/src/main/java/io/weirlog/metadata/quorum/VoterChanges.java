@@ -83,7 +83,7 @@ final class VoterChanges {
             return CompletableFuture.completedFuture(new MembershipResult.NotActive(leader));
         }
         if (!underWay.compareAndSet(false, true)) {
-            return refused(Reason.CHANGE_UNDER_WAY, "another change of the voters is under way; wait for it");
+            return refused(Reason.CHANGE_UNDER_WAY, "another change of the voters is in progress; wait for it");
         }
         try {
             return change.begin(quorum).whenCompleteAsync((result, error) -> underWay.set(false), executor);

@@ -178,11 +178,11 @@ final class RatisMembership {
             case ReconfigurationTimeoutException _ ->
                 new MembershipResult.Refused(
                         Reason.JOINER_UNREACHABLE,
-                        "the new voter does not answer, or does not catch up; start it with an empty metadata folder,"
+                        "the new voter does not answer, or does not catch up; start it with an empty metadata directory,"
                                 + " see that the others reach its raft port under the name given, and try again");
             case ReconfigurationInProgressException _ ->
                 new MembershipResult.Refused(
-                        Reason.CHANGE_UNDER_WAY, "another change of the voters is under way; wait for it");
+                        Reason.CHANGE_UNDER_WAY, "another change of the voters is in progress; wait for it");
             case SetConfigurationException _ ->
                 new MembershipResult.Refused(
                         Reason.CHANGE_UNDER_WAY, "the voters have changed meanwhile; look at them and try again");

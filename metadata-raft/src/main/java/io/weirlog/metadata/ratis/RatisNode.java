@@ -103,7 +103,7 @@ public final class RatisNode implements AutoCloseable {
         this.machine = new RatisStateMachine(listener, attempts, checks);
         this.meters = meters;
         this.commits = Timer.builder("weirlog.metadata.commit")
-                .description("From the proposal of a command to its being applied, on the active controller")
+                .description("Time from proposing a command to applying it, on the active controller")
                 .publishPercentileHistogram()
                 .register(meters);
         RatisMeters.route(ownId.toString(), meters);
@@ -182,7 +182,7 @@ public final class RatisNode implements AutoCloseable {
         for (var cause : causes) {
             if (cause instanceof DamagedStateException || isLogDamage(cause)) {
                 var message = "this voter's metadata is damaged (" + cause.getMessage()
-                        + "); in a quorum of several, remove the voter, move its metadata folder away and add it again; a single voter's"
+                        + "); in a quorum of several, remove the voter, move its metadata directory away and add it again; a single voter's"
                         + " torn end is cut by: weirlog metadata repair";
                 return new QuorumStartException(Reason.STATE_DAMAGED, message, error);
             }

@@ -92,10 +92,7 @@ final class VoterConnections implements AutoCloseable {
             silenceMillis.forEach((voter, millis) -> {
                 if (millis >= SilentVoters.SILENCE_MILLIS_MAX) {
                     if (told.add(voter)) {
-                        LOG.warn(
-                                "controller {} has not answered for {} ms: connects to it anew until it does",
-                                voter,
-                                millis);
+                        LOG.warn("controller {} has not answered for {} ms: reconnecting until it does", voter, millis);
                     }
                 } else if (told.remove(voter)) {
                     LOG.info("controller {} answers again", voter);
@@ -107,7 +104,7 @@ final class VoterConnections implements AutoCloseable {
     }
 
     private void replace(BrokerId voter) {
-        LOG.debug("replaces the connections to controller {}", voter);
+        LOG.debug("replacing the connections to controller {}", voter);
         // What is under way on the former ones may end for some seconds, and this waits for it.
         Thread.ofVirtual()
                 .name("metadata-connection-" + voter)

@@ -214,7 +214,7 @@ final class VoterRequests implements ServerInterceptor {
         try {
             AtomicFile.syncDirectory(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("what another voter is to be told could not be synced", e);
+            throw new UncheckedIOException("could not sync before answering another voter", e);
         }
     }
 

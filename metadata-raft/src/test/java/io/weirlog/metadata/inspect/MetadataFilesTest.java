@@ -132,7 +132,7 @@ class MetadataFilesTest {
             file.write(value ^ 1);
         }
         var refusal = assertThrows(MetadataFilesException.class, () -> RaftLogRepair.repair(directory, false));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("no torn end"), refusal::toString);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("not a torn write"), refusal::toString);
     }
 
     /// Half an entry after the last one, in a file that was preallocated with zeros.

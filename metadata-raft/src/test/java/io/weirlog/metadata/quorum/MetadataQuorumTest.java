@@ -172,7 +172,7 @@ class MetadataQuorumTest {
         var refusal = refused(config(), Reason.VOTER_STATE_GONE);
         assertTrue(
                 String.valueOf(refusal)
-                        .contains("remove it from the quorum, and let the node join again with an empty folder"),
+                        .contains("remove it from the quorum, and let the node join again with an empty directory"),
                 refusal::toString);
     }
 

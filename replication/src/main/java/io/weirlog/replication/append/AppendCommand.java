@@ -117,7 +117,7 @@ public record AppendCommand(
         try {
             completion.accept(result);
         } catch (RuntimeException e) {
-            LOG.warn("the result of an append could not be told", e);
+            LOG.warn("the result of an append could not be delivered", e);
         }
     }
 }

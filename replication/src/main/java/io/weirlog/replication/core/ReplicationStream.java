@@ -140,7 +140,7 @@ public final class ReplicationStream {
             case Event.Credit(var bytes) -> {
                 if (bytes < 0 || bytes > underWayBytes) {
                     return List.of(new Effect.Violation(
-                            "credit for " + bytes + " bytes, but " + underWayBytes + " are under way"));
+                            "credit for " + bytes + " bytes, but " + underWayBytes + " are in flight"));
                 }
                 underWayBytes -= bytes;
             }

@@ -70,7 +70,7 @@ public final class DataDirectories {
                 storage.createDirectories(folder);
                 result.add(folder, DirectoryListing.look(storage, folder), doubled);
             } catch (IOException e) {
-                LOG.error("the data directory {} cannot be used: its partitions stay out of service", folder, e);
+                LOG.error("the data directory {} cannot be used: its partitions stay offline", folder, e);
                 result.folders.put(folder, Optional.of(e.toString()));
             }
         }
@@ -81,7 +81,7 @@ public final class DataDirectories {
     }
 
     private void add(Path folder, DirectoryListing found, List<String> doubled) {
-        found.foreign().forEach(name -> LOG.warn("{} is not of a partition: it is left alone", folder.resolve(name)));
+        found.foreign().forEach(name -> LOG.warn("{} is not a partition directory: ignoring it", folder.resolve(name)));
         found.deleted().forEach(name -> deleted.add(folder.resolve(name)));
         for (var name : found.inUse()) {
             var other = places.putIfAbsent(name, new Place(folder, 0));
@@ -222,7 +222,7 @@ public final class DataDirectories {
                 strays.add(quarantine(directory));
                 left(directory);
             } catch (IOException e) {
-                LOG.error("the metadata know no partition for {}, and it cannot be put aside", directory, e);
+                LOG.error("the metadata has no partition for {}, and it cannot be put aside", directory, e);
             }
         }
         return strays;

@@ -111,7 +111,7 @@ public final class DirectoryGenerations {
             try {
                 folders.put(path, new Directory(path));
             } catch (IOException e) {
-                LOG.error("the data directory {} cannot be used: its partitions stay out of service", path, e);
+                LOG.error("the data directory {} cannot be used: its partitions stay offline", path, e);
                 directories.fail(path, e.toString());
             }
         }

@@ -40,7 +40,7 @@ public final class FailedSyncs {
             try {
                 most = Math.max(most, noted(storage, folder));
             } catch (IOException e) {
-                LOG.error("the data directory {} cannot be used: its partitions stay out of service", folder, e);
+                LOG.error("the data directory {} cannot be used: its partitions stay offline", folder, e);
                 directories.fail(folder, e.toString());
             }
         }
@@ -68,7 +68,7 @@ public final class FailedSyncs {
                 noted = true;
                 storage.delete(folder.resolve(name(formerLives)));
             } catch (IOException e) {
-                LOG.warn("{}: cannot note that a sync has failed ({})", folder, failure.toString(), e);
+                LOG.warn("{}: cannot record a failed sync ({})", folder, failure.toString(), e);
             }
         }
     }

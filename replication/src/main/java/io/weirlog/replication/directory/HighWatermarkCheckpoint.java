@@ -64,7 +64,7 @@ public final class HighWatermarkCheckpoint {
         }
         var watermarks = parse(lines.get());
         if (watermarks.isEmpty()) {
-            LOG.warn("{} is damaged and counts for nothing", file);
+            LOG.warn("{} is damaged and is ignored", file);
         }
         return watermarks.orElse(Map.of());
     }

@@ -68,9 +68,9 @@ public final class CallerRunsExecutor {
         try {
             task.elsewhere();
         } catch (RejectedExecutionException e) {
-            LOG.debug("a task comes too late: all is being closed", e);
+            LOG.debug("a task was dropped during shutdown", e);
         } catch (RuntimeException e) {
-            LOG.error("a task that was put off failed", e);
+            LOG.error("a deferred task failed", e);
         }
     }
 

@@ -35,7 +35,7 @@ final class TimerThread implements Execution.Timer {
         try {
             var _ = thread.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("a delayed task comes too late: all is being closed", e);
+            LOG.debug("a delayed task was dropped during shutdown", e);
         }
     }
 

@@ -162,7 +162,7 @@ public final class LeaderLink {
     public void detach(TopicPartition partition, User user) {
         outbox.put(new Step.Task(() -> {
             if (users.remove(partition, user) && users.isEmpty()) {
-                drop("nobody follows over it any more");
+                drop("no partition uses it any more");
             }
         }));
     }

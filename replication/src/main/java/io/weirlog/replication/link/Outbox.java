@@ -141,7 +141,7 @@ final class Outbox<M> {
                 work.accept(messages);
             } catch (RuntimeException | OutOfMemoryError e) {
                 // Otherwise whatever is put in from now on would wait for ever.
-                LOG.error("{} messages were not dealt with", messages.size(), e);
+                LOG.error("{} messages were not processed", messages.size(), e);
             }
         }
     }
@@ -152,7 +152,7 @@ final class Outbox<M> {
             patient.execute(() -> drain(messages, true));
             return true;
         } catch (RejectedExecutionException e) {
-            LOG.debug("the run stays on its thread: all is being closed", e);
+            LOG.debug("the run stays on its thread during shutdown", e);
             return false;
         }
     }

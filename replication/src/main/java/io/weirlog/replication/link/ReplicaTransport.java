@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 public interface ReplicaTransport {
     /// No other broker can be reached.
     ReplicaTransport NONE = (leader, listener) -> {
-        listener.ended("this broker has no way to others");
+        listener.ended("this broker has no transport to other brokers");
         return new Outbound<>() {
             @Override
             public void send(List<ToLeader> messages) {

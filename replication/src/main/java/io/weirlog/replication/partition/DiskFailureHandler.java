@@ -74,13 +74,13 @@ public final class DiskFailureHandler {
     /// [PartitionHost#open] or here again (L3).
     public void stopUntilReplaced(Runnable replaced) {
         repair = new Repair(selfRemoval::isThrough, replaced, services.nowMillis());
-        host.stop("its log is damaged and out of service until its records can come from its leader");
+        host.stop("its log is damaged and offline until its records can come from its leader");
     }
 
     /// The log is damaged and closed, until [#resume] (L3).
     void stopUntilRepaired() {
         repair = new Repair(_ -> false, () -> {}, services.nowMillis());
-        host.stop("its log is damaged and out of service until it is repaired from other replicas");
+        host.stop("its log is damaged and offline until it is repaired from other replicas");
     }
 
     /// Closes a log in service that cannot be repaired while it is open, unless a disk thread is changing it.
@@ -110,7 +110,7 @@ public final class DiskFailureHandler {
     /// The log is missing or short: `open` is run once that can cost no other replica its records (L3).
     public void stopUntilHarmless(ShortLog found, Runnable open) {
         repair = new Repair(assignment -> found.mayServe(assignment, services.self()), open, services.nowMillis());
-        host.stop("its log is damaged and out of service while another replica may have more: " + found.describe());
+        host.stop("its log is damaged and offline while another replica may have more: " + found.describe());
     }
 
     /// Whether a damaged replica is about to leave the complete ones. A starting broker waits for that before it asks
@@ -138,7 +138,7 @@ public final class DiskFailureHandler {
 
     /// Its disk is full, and nothing is broken: the replica leaves the in-sync set, and goes on once there is room.
     void outOfRoom(String message) {
-        LOG.warn("{} is out of service: {}", host.name(), message);
+        LOG.warn("{} is offline: {}", host.name(), message);
         awaitsRoom = true;
         followedMillis = services.nowMillis();
         reopenedMillis = followedMillis;
@@ -159,7 +159,7 @@ public final class DiskFailureHandler {
                 stopFollowing();
             } else {
                 LOG.warn("{}: {}", host.name(), failure.getMessage());
-                outOfRoom("its disk is full: it goes on " + PartitionView.Failed.UNTIL_ROOM);
+                outOfRoom("its disk is full: it resumes " + PartitionView.Failed.UNTIL_ROOM);
             }
             return;
         }
@@ -276,7 +276,7 @@ public final class DiskFailureHandler {
         if (!openLog.mayBeReopened() || (!needsNone && !services.room().mayResume(openLog.directory()))) {
             return;
         }
-        LOG.info("{} goes on: there is room on its disk", host.name());
+        LOG.info("{} resumes: its disk has free space", host.name());
         awaitsRoom = false;
         stopFollowing();
         if (openLog.isPoisoned()) {

@@ -34,7 +34,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     static final long WITHOUT_ROOM_RETRY_MILLIS = 5_000;
 
     private static final String DISK_NEARLY_FULL =
-            "its disk has less left than followers may take: it follows again " + PartitionView.Failed.UNTIL_ROOM;
+            "its disk has too little space for a follower: it resumes " + PartitionView.Failed.UNTIL_ROOM;
 
     private final RoleContext host;
     private final HostServices services;
@@ -195,7 +195,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                 link.say(assignment.id(), message);
             }
             case FollowerEffect.CutLog(var end) -> {
-                LOG.info("{}: cuts its log from {} to {}", host.name(), log.logEndOffset(), end);
+                LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
                 runOnDisk("truncate its log", () -> {
                     log.truncateTo(end);
                     noteCut();
@@ -204,7 +204,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
             }
             case FollowerEffect.StartLogAt(var start) -> {
                 LOG.info(
-                        "{}: drops its log from {} to {}, and begins anew at {}",
+                        "{}: discarding its log from {} to {}, and restarting at {}",
                         host.name(),
                         log.logStartOffset(),
                         log.logEndOffset(),
@@ -287,7 +287,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
             log.appendAsFollower(batches);
         } catch (MalformedBatchException e) {
             LOG.warn(
-                    "{}: the leader {} sent what its log cannot take: {}",
+                    "{}: the leader {} sent batches that cannot be appended: {}",
                     host.name(),
                     assignment.leader(),
                     e.getMessage());

@@ -152,7 +152,7 @@ public final class KnownWatermarks {
             } catch (LogOpenException e) {
                 throw e;
             } catch (IOException e) {
-                LOG.error("the data directory {} cannot be used: its partitions stay out of service", folder, e);
+                LOG.error("the data directory {} cannot be used: its partitions stay offline", folder, e);
                 directories.fail(folder, e.toString());
             }
         }

@@ -31,7 +31,7 @@ import java.util.Optional;
 final class LeaderAppends {
     private static final int PENDING_APPENDS_MAX = 100_000;
     private static final int WRITTEN_MAX = 1_000;
-    private static final String OPEN_FILES = "open files, which whoever runs it has to raise (LimitNOFILE, ulimit -n)";
+    private static final String OPEN_FILES = "open files, which the operator must raise (LimitNOFILE, ulimit -n)";
 
     private final RoleContext host;
     private final HostServices services;

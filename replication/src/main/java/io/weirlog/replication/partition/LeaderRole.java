@@ -196,7 +196,7 @@ final class LeaderRole implements PartitionRole {
         return switch (leader.judgeDeletion(before)) {
             case DeletionDecision.Delete(var start) -> {
                 log.deleteRecordsBefore(start);
-                LOG.info("{}: records before {} were deleted as asked for", host.name(), start);
+                LOG.info("{}: records before {} were deleted on request", host.name(), start);
                 logStartMayHaveMoved();
                 yield new DeletionResult.Begins(start);
             }

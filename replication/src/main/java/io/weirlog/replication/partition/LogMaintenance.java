@@ -67,7 +67,7 @@ public final class LogMaintenance {
             roles.leader().ifPresent(LeaderRole::logStartMayHaveMoved);
             retentionFails = false;
         } catch (SystemLimitException e) {
-            LOG.warn("{}: retention comes to it another time: {}", host.name(), e.getMessage());
+            LOG.warn("{}: retention is postponed: {}", host.name(), e.getMessage());
         } catch (LogPoisonedException e) {
             host.storageFailed(e);
         } catch (IOException e) {
@@ -94,7 +94,7 @@ public final class LogMaintenance {
     /// Does what compaction or a repair wants done to the log.
     public void run(OwnerThread.Step step) throws IOException {
         if (roles.isLogBusy()) {
-            throw new OwnerBusyException(host.name() + " waits for its disk: its log is rewritten another time");
+            throw new OwnerBusyException(host.name() + " waits for its disk: the rewrite of its log is postponed");
         }
         try {
             step.run();

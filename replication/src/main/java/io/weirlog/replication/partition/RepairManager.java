@@ -274,7 +274,7 @@ public final class RepairManager {
     }
 
     private void cut(Closed damaged, Offset end) {
-        LOG.warn("{} gives up its log from offset {} on, which its leader does not have", host.name(), end);
+        LOG.warn("{} discards its log from offset {} on, which its leader does not have", host.name(), end);
         try {
             damaged.log().closeAndGiveUp(end);
         } catch (IOException e) {

@@ -312,7 +312,7 @@ final class RepairRound {
                 var _ = verification) {
             verification = null;
         } catch (IOException e) {
-            LOG.debug("{}: the next start deletes what its repair has left", host.name(), e);
+            LOG.debug("{}: the next start deletes the files left by its repair", host.name(), e);
         }
     }
 }

@@ -28,7 +28,7 @@ public final class GroupedSyncs extends ForwardingStorage implements Closeable {
             try {
                 storage.fileSystemSync(folder).ifPresent(sync -> groups.put(folder, new SyncGroup(sync)));
             } catch (IOException e) {
-                LOG.warn("{}: each small file is synced by itself", folder, e);
+                LOG.warn("{}: each small file is synced separately", folder, e);
             }
         }
     }

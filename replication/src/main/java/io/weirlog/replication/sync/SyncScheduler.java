@@ -80,7 +80,7 @@ public final class SyncScheduler implements AutoCloseable {
         try {
             return SharedSync.open(storage, folder).orElse(null);
         } catch (IOException e) {
-            LOG.warn("{}: each log is synced by itself", folder, e);
+            LOG.warn("{}: each log is synced separately", folder, e);
             return null;
         }
     }

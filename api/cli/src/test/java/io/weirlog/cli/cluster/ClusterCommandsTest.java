@@ -235,7 +235,7 @@ class ClusterCommandsTest {
         assertEquals(1, used.code());
         assertTrue(used.err().contains("stop it first"), used.err());
         var nothing = offline("metadata", "hash", folder.toString());
-        assertTrue(nothing.err().contains("there are no metadata"), nothing.err());
+        assertTrue(nothing.err().contains("there is no metadata"), nothing.err());
     }
 
     @Test

@@ -314,7 +314,7 @@ final class ClassicGroup {
     void tick(Changes changes) {
         var now = changes.now();
         members.forgetOverdue(now);
-        remove(members.those(member -> member.isGone(now)), "members have been silent for too long", changes);
+        remove(members.those(member -> member.isGone(now)), "member sessions have expired", changes);
         if (now.monotonicMillis() >= syncEndMillis()) {
             var late = members.those(member -> toSync.contains(member.id()));
             remove(late, "members have not asked for their assignment", changes);

@@ -70,7 +70,7 @@ final class ClassicGroups {
                 .filter(group -> group.members().isEmpty())
                 .map(_ -> RequestChecks.refused(
                         GroupError.COORDINATOR_LOADING,
-                        "group '%s' had members when its coordinator changed, and they may come again: try again"
+                        "group '%s' had members when its coordinator changed, and they may rejoin: try again"
                                 .formatted(id)));
     }
 

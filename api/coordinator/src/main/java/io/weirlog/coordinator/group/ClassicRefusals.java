@@ -33,7 +33,7 @@ final class ClassicRefusals {
     }
 
     static GroupReply.Refused askedAgain(MemberId member) {
-        return RequestChecks.refused(GroupError.REBALANCING, "member '%s' has asked again since".formatted(member));
+        return RequestChecks.refused(GroupError.REBALANCING, "member '%s' has sent a newer request".formatted(member));
     }
 
     static GroupReply.Refused noCommonProtocol(GroupId group) {

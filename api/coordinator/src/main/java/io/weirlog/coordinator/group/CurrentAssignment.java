@@ -20,7 +20,7 @@ public record CurrentAssignment(
         NavigableMap<TopicPartition, Integer> revoking) {
     public CurrentAssignment {
         Invariant.check(joinEpoch >= 0, "negative member epoch %s", joinEpoch);
-        Invariant.check(joinEpoch <= epoch, "member epoch %s before its life began in %s", epoch, joinEpoch);
+        Invariant.check(joinEpoch <= epoch, "member epoch %s is below its first epoch %s", epoch, joinEpoch);
         assigned = Collections.unmodifiableNavigableMap(new TreeMap<>(assigned));
         revoking = Collections.unmodifiableNavigableMap(new TreeMap<>(revoking));
     }

@@ -185,13 +185,12 @@ final class GroupDescriptions {
 
     private String text(GroupDelay delay) {
         return switch (delay) {
-            case GroupDelay.Regrouping() ->
-                "partitions are about to be shared out anew, since members or topics have changed";
+            case GroupDelay.Regrouping() -> "a rebalance is pending, because members or topics have changed";
             case GroupDelay.Revoking(var member, var partitions, var _, var silentMillis, var fencedMillis) ->
                 "member %s has not acknowledged that it lost %s; silent for %s s, fenced in %s s if it does not"
                         .formatted(member, names(partitions), silentMillis / 1000, fencedMillis / 1000);
             case GroupDelay.Waiting(var member, var partitions, var holders) ->
-                "member %s waits for %s, which %s has not let go of"
+                "member %s waits for %s, which %s has not released"
                         .formatted(
                                 member,
                                 names(partitions),
@@ -199,7 +198,7 @@ final class GroupDescriptions {
             case GroupDelay.Joining joining ->
                 "%s; %d of %d members have joined again"
                         .formatted(joining.cause(), joining.joined(), joining.members());
-            case GroupDelay.Assigning(var cause, var _) -> cause + "; the leader has still to assign";
+            case GroupDelay.Assigning(var cause, var _) -> cause + "; waiting for the leader's assignment";
         };
     }
 

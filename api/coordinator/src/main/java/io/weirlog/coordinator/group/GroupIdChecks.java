@@ -31,7 +31,7 @@ final class GroupIdChecks {
     private Optional<String> problem(Use use, Caller caller) {
         var id = use.group().value();
         if (id.length() > GroupConfig.ID_CHARS_MAX && use.records() > repetitionsMax(use.group())) {
-            return Optional.of("a request under a group id of %d characters is about at most %d partitions"
+            return Optional.of("a request under a group id of %d characters may name at most %d partitions"
                     .formatted(id.length(), repetitionsMax(use.group())));
         }
         if (caller.isKafka()) {

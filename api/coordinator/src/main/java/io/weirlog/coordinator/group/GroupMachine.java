@@ -170,8 +170,7 @@ public final class GroupMachine {
     private Optional<GroupReply> answer(RequestNumber requestNumber, GroupRequest request, Changes changes) {
         if (!isReady()) {
             return Optional.of(RequestChecks.refused(
-                    GroupError.COORDINATOR_LOADING,
-                    "the group's coordinator still reads what its predecessor left: try again"));
+                    GroupError.COORDINATOR_LOADING, "the group's coordinator is still loading its state: try again"));
         }
         var problem = ids.problem(request, changes.caller()).or(() -> checks.problem(request));
         if (problem.isPresent()) {

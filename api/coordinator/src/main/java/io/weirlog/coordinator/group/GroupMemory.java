@@ -92,7 +92,7 @@ final class GroupMemory {
             if (idle.isEmpty() || changes.isLarge()) {
                 return Optional.of(RequestChecks.refused(
                         GroupError.LIMIT_REACHED,
-                        shares.refusal(user, bytes, "groups") + ": delete groups, or commit shorter notes"));
+                        shares.refusal(user, bytes, "groups") + ": delete groups, or commit shorter offset metadata"));
             }
             changes.put(new GroupRecord.GroupRemoved(idle.get()));
         }

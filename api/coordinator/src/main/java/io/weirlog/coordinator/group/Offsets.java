@@ -254,7 +254,7 @@ final class Offsets {
         if (RequestChecks.bytes(offset.note()) > GroupConfig.NOTE_BYTES_MAX) {
             return Optional.of(RequestChecks.refused(
                     GroupError.NOTE_TOO_LONG,
-                    "a note has at most %d bytes: shorten it".formatted(GroupConfig.NOTE_BYTES_MAX)));
+                    "offset metadata has at most %d bytes: shorten it".formatted(GroupConfig.NOTE_BYTES_MAX)));
         }
         var topic = topics.topics().topic(partition.topicId());
         if (topic.isEmpty() || partition.partition() >= topic.get().partitions()) {
@@ -272,7 +272,7 @@ final class Offsets {
         if (by.isPresent() && !owns(group, by.get(), partition)) {
             return Optional.of(RequestChecks.refused(
                     GroupError.PARTITION_NOT_OWNED,
-                    "partition %s is not, or no longer, the member's as it was in epoch %d: whoever has it commits"
+                    "partition %s is not assigned to the member as of epoch %d: only its owner may commit"
                             .formatted(topics.topics().text(partition), by.get().epoch())));
         }
         return Optional.empty();

@@ -69,7 +69,7 @@ final class RequestChecks {
     private static Optional<GroupReply.Refused> atMost(int max, String what, List<?> all) {
         return all.size() <= max
                 ? Optional.empty()
-                : Optional.of(invalid("a request is about at most %d %s, not %d".formatted(max, what, all.size())));
+                : Optional.of(invalid("a request may name at most %d %s, not %d".formatted(max, what, all.size())));
     }
 
     /// Any rebalance timeout will do: the longest that there is counts for those beyond it.
@@ -77,7 +77,7 @@ final class RequestChecks {
         if (metadata.bytes() > GroupConfig.CLASSIC_MEMBER_BYTES_MAX) {
             return Optional.of(refused(
                     GroupError.LIMIT_REACHED,
-                    "a member says at most %d bytes of itself, not %d"
+                    "a member's metadata may have at most %d bytes, not %d"
                             .formatted(GroupConfig.CLASSIC_MEMBER_BYTES_MAX, metadata.bytes())));
         }
         return range("session timeout", metadata.sessionMillis(), config.sessionMillisMin(), config.sessionMillisMax())
@@ -167,7 +167,7 @@ final class RequestChecks {
 
     private static Optional<GroupReply.Refused> partitions(List<TopicPartition> partitions) {
         if (partitions.isEmpty() || partitions.size() > GroupConfig.OFFSETS_PER_REQUEST_MAX) {
-            return Optional.of(invalid("a request is about 1 to %d partitions, not %d"
+            return Optional.of(invalid("a request may name 1 to %d partitions, not %d"
                     .formatted(GroupConfig.OFFSETS_PER_REQUEST_MAX, partitions.size())));
         }
         return new HashSet<>(partitions).size() == partitions.size()
@@ -184,8 +184,7 @@ final class RequestChecks {
     }
 
     static GroupReply.Refused limit(String what, int max) {
-        return refused(
-                GroupError.LIMIT_REACHED, "there are no more than %d %s: remove some first".formatted(max, what));
+        return refused(GroupError.LIMIT_REACHED, "there can be at most %d %s: remove some first".formatted(max, what));
     }
 
     @SafeVarargs

@@ -61,7 +61,7 @@ final class RequestChecks {
         return id.isWriter()
                 ? Optional.of(TransactionRefusals.refused(
                         TransactionError.INVALID_ID,
-                        "transactional ids that begin with '%s' are the cluster's own: choose another"
+                        "transactional ids that begin with '%s' are reserved: choose another"
                                 .formatted(TransactionalId.WRITER_PREFIX)))
                 : Optional.empty();
     }
@@ -78,7 +78,7 @@ final class RequestChecks {
     private static Optional<Refused> partitions(NavigableSet<TopicPartition> partitions) {
         return !partitions.isEmpty() && partitions.size() <= TransactionConfig.PARTITIONS_MAX
                 ? Optional.empty()
-                : Optional.of(TransactionRefusals.invalid("a transaction is about 1 to %d partitions, not %d"
+                : Optional.of(TransactionRefusals.invalid("a transaction may include 1 to %d partitions, not %d"
                         .formatted(TransactionConfig.PARTITIONS_MAX, partitions.size())));
     }
 }

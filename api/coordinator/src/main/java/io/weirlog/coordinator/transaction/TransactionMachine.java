@@ -171,7 +171,7 @@ public final class TransactionMachine {
         if (!isReady()) {
             return Optional.of(TransactionRefusals.refused(
                     TransactionError.COORDINATOR_LOADING,
-                    "the transaction's coordinator still reads what its predecessor left: try again"));
+                    "the transaction's coordinator is still loading its state: try again"));
         }
         var problem = checks.problem(request);
         if (problem.isPresent()) {

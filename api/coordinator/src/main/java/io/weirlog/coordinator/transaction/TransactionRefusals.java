@@ -16,8 +16,7 @@ final class TransactionRefusals {
     static Refused unknown(TransactionalId id) {
         return refused(
                 TransactionError.UNKNOWN_ID,
-                "nothing is known of transactional id '%s': it was not used for long, or never initialised; initialise it"
-                        .formatted(id));
+                "unknown transactional id '%s': it has expired or was never initialised; initialise it".formatted(id));
     }
 
     /// Of somebody who is not, or no longer, the id's producer.
@@ -46,7 +45,7 @@ final class TransactionRefusals {
     static Refused aborted(TransactionalId id, TransactionState state, EndedTransaction end) {
         var why = end.cause() == EndCause.TIMEOUT
                 ? "it was open for longer than its timeout of %d ms".formatted(state.timeoutMillis())
-                : "somebody has aborted it by hand";
+                : "an operator aborted it";
         return new Refused(
                 TransactionError.ABORTED,
                 "the transaction of '%s' was aborted, since %s: abort it too, or initialise the producer, and write it again"
@@ -76,7 +75,7 @@ final class TransactionRefusals {
     }
 
     static Refused noProducerId() {
-        return refused(TransactionError.NO_PRODUCER_ID, "there is no producer id to be had at the moment: try again");
+        return refused(TransactionError.NO_PRODUCER_ID, "no producer id is available right now: try again");
     }
 
     static Refused invalid(String message) {

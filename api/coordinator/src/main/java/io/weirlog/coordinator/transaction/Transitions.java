@@ -37,7 +37,7 @@ final class Transitions {
         if (unknown.isPresent()) {
             return Optional.of(TransactionRefusals.refused(
                     TransactionError.UNKNOWN_PARTITION,
-                    "there is no %s, or the coordinator has yet to hear of it".formatted(name(unknown.get()))));
+                    "there is no %s, or the coordinator does not know it yet".formatted(name(unknown.get()))));
         }
         var all = new TreeSet<>(partitions);
         var beganMillis = changes.now().wallMillis();
@@ -58,7 +58,7 @@ final class Transitions {
         if (isNew && state.transactions() == Integer.MAX_VALUE) {
             return Optional.of(TransactionRefusals.refused(
                     TransactionError.LIMIT_REACHED,
-                    "producer id %d has had all its transactions: initialise '%s' again"
+                    "producer id %d has exhausted its epochs: initialise '%s' again"
                             .formatted(state.producer().id(), id)));
         }
         changes.put(

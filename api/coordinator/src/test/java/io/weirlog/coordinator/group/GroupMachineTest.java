@@ -34,7 +34,7 @@ class GroupMachineTest {
         assertEquals(partitions(), b.assigned(), "a has not let go of anything yet");
         assertEquals("RECONCILING", bench.describe().summary().state().name());
         assertTrue(
-                bench.describe().reason().contains("member b waits for orders-2, orders-3, which a has not let go of"),
+                bench.describe().reason().contains("member b waits for orders-2, orders-3, which a has not released"),
                 bench.describe().reason());
 
         a = bench.beat("a", a.epoch(), partitions(0, 1, 2, 3));

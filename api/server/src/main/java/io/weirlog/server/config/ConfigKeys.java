@@ -25,22 +25,22 @@ public final class ConfigKeys {
             "node.id",
             ConfigTypes.integer(0, Integer.MAX_VALUE),
             "1",
-            "The number of the node: unique in the cluster, and never changed.");
+            "The id of the node: unique in the cluster, and never changed.");
     public static final ConfigKey<Set<Role>> ROLES = key(
             "roles",
             ConfigTypes.roles(),
             "broker,controller",
-            "What the node does: keep partitions (broker), keep the metadata (controller), or both.");
+            "The node's roles: broker (stores partitions), controller (stores the metadata), or both.");
     public static final ConfigKey<String> CLUSTER_ID = optionalKey(
             "cluster.id",
             ConfigTypes.clusterId(),
             "The cluster that the node belongs to. Without it, the first start creates a new cluster.");
     public static final ConfigKey<Path> DATA_DIR =
-            key("data.dir", ConfigTypes.folder(), "./weirlog-data", "The folder for everything that the node stores.");
+            key("data.dir", ConfigTypes.folder(), "./weirlog-data", "The directory for all that the node stores.");
     public static final ConfigKey<List<Path>> DATA_DIRS = optionalKey(
             "data.dirs",
             ConfigTypes.folders(),
-            "The folders for partitions, usually one for each disk. Without it, data.dir.");
+            "The directories for partitions, usually one for each disk. Without it, data.dir.");
     public static final ConfigKey<String> CLIENT_HOST =
             key("client.host", ConfigTypes.host(), "0.0.0.0", "The address that the port for clients is bound to.");
     public static final ConfigKey<Integer> CLIENT_PORT =
@@ -48,7 +48,7 @@ public final class ConfigKeys {
     public static final ConfigKey<String> CLIENT_ADVERTISED_HOST = optionalKey(
             "client.advertised.host",
             ConfigTypes.host(),
-            "The host name that the node gives to clients. Without it, client.host, or the machine's name.");
+            "The host name advertised to clients. Without it, client.host, or the machine's name.");
     public static final ConfigKey<String> INTERNAL_HOST = optionalKey(
             "internal.host",
             ConfigTypes.host(),
@@ -58,8 +58,8 @@ public final class ConfigKeys {
     public static final ConfigKey<String> INTERNAL_ADVERTISED_HOST = optionalKey(
             "internal.advertised.host",
             ConfigTypes.host(),
-            "The host name that the node gives to other nodes. Without it, the node's own name in controller.quorum,"
-                    + " or the one that it gives to clients.");
+            "The host name advertised to other nodes. Without it, the node's own name in controller.quorum,"
+                    + " or the one advertised to clients.");
     public static final ConfigKey<Integer> RAFT_PORT =
             key("raft.port", ConfigTypes.port(), "7173", "The port of the metadata quorum (Raft).");
     public static final ConfigKey<OptionalInt> HTTP_PORT = key(
@@ -93,11 +93,11 @@ public final class ConfigKeys {
     public static final ConfigKey<String> KAFKA_ADVERTISED_HOST = optionalKey(
             "kafka.advertised.host",
             ConfigTypes.host(),
-            "The host name that the node gives to Kafka clients. Without it, the one that it gives to other clients.");
+            "The host name advertised to Kafka clients. Without it, the one advertised to other clients.");
     public static final ConfigKey<Integer> KAFKA_ADVERTISED_PORT = optionalKey(
             "kafka.advertised.port",
             ConfigTypes.integer(1, 65_535),
-            "The port that the node gives to Kafka clients. Without it, kafka.port.");
+            "The port advertised to Kafka clients. Without it, kafka.port.");
     public static final ConfigKey<OptionalInt> KAFKA_EXTERNAL_PORT = key(
             "kafka.external.port",
             ConfigTypes.portOrOff(),
@@ -107,11 +107,11 @@ public final class ConfigKeys {
     public static final ConfigKey<String> KAFKA_EXTERNAL_ADVERTISED_HOST = optionalKey(
             "kafka.external.advertised.host",
             ConfigTypes.host(),
-            "The host name that the node gives to clients at kafka.external.port.");
+            "The host name advertised to clients at kafka.external.port.");
     public static final ConfigKey<Integer> KAFKA_EXTERNAL_ADVERTISED_PORT = optionalKey(
             "kafka.external.advertised.port",
             ConfigTypes.integer(1, 65_535),
-            "The port that the node gives to clients at kafka.external.port. Without it, kafka.external.port.");
+            "The port advertised to clients at kafka.external.port. Without it, kafka.external.port.");
     public static final ConfigKey<Boolean> AUTO_CREATE_TOPICS_ENABLE = key(
             "auto.create.topics.enable",
             ConfigTypes.trueOrFalse(),
@@ -143,7 +143,7 @@ public final class ConfigKeys {
             "tls.client.auth",
             ConfigTypes.clientAuth(),
             "none",
-            "Whether clients must show a certificate signed by an authority in tls.ca. Other nodes always must.");
+            "Whether clients must present a certificate signed by an authority in tls.ca. Other nodes always must.");
     public static final ConfigKey<TlsVersion> TLS_MIN_VERSION =
             key("tls.min.version", ConfigTypes.tlsVersion(), "1.3", "The oldest version of TLS that the node accepts.");
     public static final ConfigKey<List<IdentityPattern>> TLS_NODE_IDENTITY = key(
@@ -155,19 +155,19 @@ public final class ConfigKeys {
             "tls.reload.interval",
             ConfigTypes.duration(Duration.ofMillis(10), Duration.ofDays(1)),
             "10s",
-            "How often the node checks the files for TLS for changes.");
+            "How often the node checks the TLS files for changes.");
     public static final ConfigKey<AuthMode> AUTH_MODE = key(
             "auth.mode",
             ConfigTypes.authMode(),
             "off",
-            "Whether clients need rights. With 'observe' everything is allowed, and what 'on' would refuse is logged"
-                    + " and counted.");
+            "Whether requests are authorized. 'observe' allows all, but logs and counts the requests that 'on' would de"
+                    + "ny.");
     public static final ConfigKey<Set<String>> AUTH_SUPER_USERS = optionalKey(
             "auth.super.users", ConfigTypes.users(), "Users who may do everything, separated by semicolons.");
     public static final ConfigKey<Path> AUTH_ADMIN_TOKEN_FILE = optionalKey(
             "auth.admin.token.file",
             ConfigTypes.file(),
-            "A file with a token of at least 32 characters. Whoever presents the token is the super user 'admin',"
+            "A file with a token of at least 32 characters. A client that presents it is the super user 'admin',"
                     + " even before any users exist.");
     public static final ConfigKey<List<CertificateRule>> AUTH_CERTIFICATE_RULES = key(
             "auth.certificate.rules",
@@ -180,9 +180,7 @@ public final class ConfigKeys {
             ConfigTypes.text(),
             "The issuer of the tokens (JWT) that log clients in: their claim 'iss'.");
     public static final ConfigKey<String> AUTH_OIDC_AUDIENCE = optionalKey(
-            "auth.oidc.audience",
-            ConfigTypes.text(),
-            "The audience that such tokens must be made for: their claim 'aud'.");
+            "auth.oidc.audience", ConfigTypes.text(), "The required audience of such tokens: their claim 'aud'.");
     public static final ConfigKey<String> AUTH_OIDC_KEYS = optionalKey(
             "auth.oidc.keys",
             ConfigTypes.fileOrUrl(),
@@ -212,17 +210,17 @@ public final class ConfigKeys {
             "broker.session.timeout.ms",
             ConfigTypes.integer(500, 600_000),
             "3000",
-            "Controllers: how long a broker may be silent before it is taken out of service.");
+            "Controllers: how long a broker may be silent before it is fenced.");
     public static final ConfigKey<Integer> CONTROLLER_BROKEN_STREAM_GRACE_MS = key(
             "controller.broken.stream.grace.ms",
             ConfigTypes.integer(0, 600_000),
             "300",
-            "Controllers: how long a broker whose connection broke has to come back.");
+            "Controllers: how long a broker whose connection broke has to reconnect.");
     public static final ConfigKey<Integer> CONTROLLER_ELECTION_TIMEOUT_MS = key(
             "controller.election.timeout.ms",
             ConfigTypes.integer(400, 60_000),
             "400",
-            "Controllers: how long the active one may be silent before another stands for election. It grows up to"
+            "Controllers: how long the active controller may be silent before an election starts. It grows up to"
                     + " eightfold while elections keep failing.");
     public static final ConfigKey<Integer> DISK_TIMEOUT_MS = key(
             "disk.timeout.ms",
@@ -233,18 +231,18 @@ public final class ConfigKeys {
             "auto.leader.rebalance.enable",
             ConfigTypes.trueOrFalse(),
             "true",
-            "Controllers: whether leaderships return to the preferred leaders by themselves.");
+            "Controllers: whether leadership returns to preferred leaders automatically.");
     public static final ConfigKey<Integer> LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS = key(
             "leader.imbalance.check.interval.seconds",
             ConfigTypes.integer(1, 86_400),
             "300",
-            "Controllers: how often the distribution of the leaderships is checked.");
+            "Controllers: how often leader balance is checked.");
     public static final ConfigKey<Integer> LEADER_IMBALANCE_PER_BROKER_PERCENTAGE = key(
             "leader.imbalance.per.broker.percentage",
             ConfigTypes.integer(0, 100),
             "10",
-            "Controllers: the percentage of the partitions that prefer a broker which others may lead. Beyond it,"
-                    + " their leaderships return to the broker.");
+            "Controllers: the leader imbalance allowed for each broker, in percent. Above it,"
+                    + " leadership moves back to that broker.");
     public static final ConfigKey<Duration> INTERNAL_TOPICS_CHECK_INTERVAL = key(
             "internal.topics.check.interval",
             ConfigTypes.duration(Duration.ofMillis(100), Duration.ofHours(24)),
@@ -265,7 +263,7 @@ public final class ConfigKeys {
             "request.memory.bytes",
             ConfigTypes.bytesLong(MIB, 64 * GIB),
             Units.showBytes(requestMemoryBytesDefault(Runtime.getRuntime().maxMemory())),
-            "The memory for all appends that have no answer yet; by default an eighth of the heap.");
+            "The memory for all appends in flight; by default an eighth of the heap.");
     public static final ConfigKey<Integer> REQUEST_MEMORY_PERCENT_PER_ADDRESS = key(
             "request.memory.percent.per.address",
             ConfigTypes.integer(1, 100),
@@ -315,7 +313,7 @@ public final class ConfigKeys {
             "max.fetch.bytes",
             ConfigTypes.bytesInt(64 * 1024, 256 * MIB),
             "16MiB",
-            "The size of the largest answer to a fetch.");
+            "The maximum size of a fetch response.");
     public static final ConfigKey<Integer> PRODUCE_MAX_IN_FLIGHT_APPENDS = key(
             "produce.max.in.flight.appends",
             ConfigTypes.integer(1, 65_536),
@@ -332,13 +330,13 @@ public final class ConfigKeys {
             "slow.request.ms",
             ConfigTypes.integer(0, 600_000),
             "1000",
-            "How long a request takes before it is logged, with the time spent in each stage: ten a second at most."
-                    + " 0: none is logged.");
+            "Slower requests are logged with the time spent in each stage, at most ten a second."
+                    + " 0 turns this off.");
     public static final ConfigKey<LoggingFormat> LOGGING_FORMAT = key(
             "logging.format",
             ConfigTypes.loggingFormat(),
             "text",
-            "The form of the node's log: text on standard error, or JSON lines on standard output.");
+            "The format of the node's log: text on standard error, or JSON lines on standard output.");
     public static final ConfigKey<Integer> CLIENT_MAX_CONNECTIONS = key(
             "client.max.connections",
             ConfigTypes.integer(1, 10_000_000),
@@ -424,7 +422,7 @@ public final class ConfigKeys {
             "scrub.interval",
             ConfigTypes.duration(Duration.ofMillis(100), Duration.ofDays(7)),
             "1h",
-            "The least time between the starts of two passes of the scrubber over a data directory.");
+            "The minimum time between the starts of two passes of the scrubber over a data directory.");
     public static final ConfigKey<OptionalLong> REASSIGNMENT_BYTES_PER_SECOND = key(
             "reassignment.bytes.per.second",
             ConfigTypes.bytesOrUnlimited(1024, 1024 * GIB),

@@ -148,7 +148,7 @@ final class ConfigTypes {
     }
 
     static ConfigType<Path> folder() {
-        return new ConfigType<>("the path of a folder", text -> {
+        return new ConfigType<>("the path of a directory", text -> {
             if (text.isEmpty()) {
                 throw new IllegalArgumentException("empty");
             }
@@ -203,7 +203,7 @@ final class ConfigTypes {
     /// Kafka writes them with `User:` before each.
     static ConfigType<Set<String>> users() {
         return new ConfigType<>(
-                "a list of users with semicolons between them",
+                "a list of users separated by semicolons",
                 text -> Arrays.stream(text.split(";", -1))
                         .map(String::strip)
                         .map(user -> user.startsWith("User:") ? user.substring("User:".length()) : user)
@@ -223,7 +223,7 @@ final class ConfigTypes {
     static ConfigType<String> fileOrUrl() {
         return new ConfigType<>("a file's path or an https URL", text -> {
             if (text.startsWith("http:")) {
-                throw new IllegalArgumentException("whoever changes what comes from there could be anybody");
+                throw new IllegalArgumentException("keys fetched without TLS could be forged");
             }
             return text.startsWith("https:")
                     ? URI.create(text).toString()
@@ -246,7 +246,7 @@ final class ConfigTypes {
     }
 
     static ConfigType<List<Path>> folders() {
-        return new ConfigType<>("a list of paths of folders, such as /disk1/weirlog,/disk2/weirlog", text -> {
+        return new ConfigType<>("a list of directories, such as /disk1/weirlog,/disk2/weirlog", text -> {
             if (text.startsWith("[") && text.endsWith("]")) {
                 // A list as YAML has it, outside of YAML: the folders would be "[/disk1" and "/disk2]".
                 throw new IllegalArgumentException("brackets");

@@ -122,7 +122,7 @@ public final class NodeConfigLoader {
             problems.add(problem(
                     settings,
                     ConfigKeys.REQUEST_MEMORY_BYTES,
-                    "must not be less than max.request.bytes, or the largest request could never be taken"));
+                    "must not be less than max.request.bytes, or the largest request could never be accepted"));
         }
         var ports = new LinkedHashMap<ConfigKey<?>, Integer>();
         for (var key : List.of(ConfigKeys.CLIENT_PORT, ConfigKeys.INTERNAL_PORT, ConfigKeys.RAFT_PORT)) {
@@ -174,7 +174,7 @@ public final class NodeConfigLoader {
                     problems.add(problem(settings, ConfigKeys.DATA_DIRS, "names " + directory + " twice"));
                 } else if (path.startsWith(other) || other.startsWith(path)) {
                     problems.add(problem(
-                            settings, ConfigKeys.DATA_DIRS, "of " + other + " and " + path + " one lies in the other"));
+                            settings, ConfigKeys.DATA_DIRS, "of " + other + " and " + path + " one is in the other"));
                 }
             }
             earlier.add(path);
@@ -203,7 +203,7 @@ public final class NodeConfigLoader {
             problems.add(problem(
                     settings,
                     ConfigKeys.CONTROLLER_QUORUM,
-                    "names this node, " + nodeId + ", which has not the role controller"));
+                    "names this node, " + nodeId + ", which lacks the role controller"));
         }
         own.ifPresent(voter -> {
             checkOwnPort(settings, ConfigKeys.RAFT_PORT, voter.raftPort(), problems);

@@ -26,7 +26,7 @@ final class TlsSettings {
                 problems.add(problem(
                         settings,
                         key,
-                        "is missing, but tls.mode is on: give the path of a PEM file (weirlog tls init makes such)"));
+                        "is missing, but tls.mode is on: give the path of a PEM file (weirlog tls init creates one)"));
             }
         }
         if (value(settings, ConfigKeys.HTTP_RECORDS_ENABLE)) {

@@ -69,16 +69,16 @@ public final class BootstrapDecision {
             return partition
                     .<Result>map(found -> new Result.Waits("none of the controllers has any metadata, but this node has"
                             + " partitions (" + found
-                            + "), so there must have been some: look at data.dir of each"
-                            + " controller (to begin anew, move the partitions away)"))
+                            + "), so metadata must have existed: check data.dir on each"
+                            + " controller (to start over, move the partitions away)"))
                     .orElseGet(Result.Forms::new);
         }
         return quorum.stream()
                 .filter(answer -> knowsAll(answer, answers.keySet()))
                 .findFirst()
                 .map(this::judge)
-                .orElseGet(() -> new Result.Waits("waiting for a majority of the controllers, to learn whether this one"
-                        + " has been in service before"));
+                .orElseGet(() -> new Result.Waits(
+                        "waiting for a majority of the controllers, to learn whether this one" + " has run before"));
     }
 
     private static boolean hasQuorum(DescribeQuorumResponse answer) {
@@ -103,8 +103,8 @@ public final class BootstrapDecision {
         if (own.get().hasRegistered() && !own.get().getRegistered()) {
             return new Result.Forms();
         }
-        return new Result.Waits(("this controller has lost its metadata, and must not vote as if nothing had happened:"
-                        + " weirlog controller remove %s; it joins again by itself then (or put the lost folder back)")
+        return new Result.Waits(("this controller has lost its metadata, and must not vote. Run"
+                        + " weirlog controller remove %s; it then rejoins (or restore the lost directory)")
                 .formatted(self));
     }
 

@@ -209,7 +209,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         var outage = controllers.outage();
         if (outage.isPresent() && !outageTold) {
             outageTold = true;
-            LOG.warn("{}. This broker goes on with the partitions that it has", outage.get());
+            LOG.warn("{}. This broker keeps serving its current partitions", outage.get());
         }
     }
 
@@ -341,7 +341,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             silenceMillisMax = Math.clamp(interval * 5L / 2, SILENCE_MILLIS_MIN, SILENCE_MILLIS_MAX);
             retries = 0;
             if (standing.isPresent() && standing.get().getFenced() != now.getFenced()) {
-                LOG.info("this broker is {}", now.getFenced() ? "out of service" : "in service");
+                LOG.info("this broker is {}", now.getFenced() ? "fenced" : "unfenced");
             }
             standing = Optional.of(now);
             BrokerLifecycleManager.this.notifyAll();

@@ -201,7 +201,7 @@ public final class Controller implements Submitter, AutoCloseable {
             step(new Event.Tick(nowMillis()));
             balance();
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("the controller could not judge the brokers", e);
+            LOG.error("the controller could not check the brokers' sessions", e);
         }
     }
 
@@ -292,7 +292,7 @@ public final class Controller implements Submitter, AutoCloseable {
         if (leaving.isEmpty()) {
             return;
         }
-        LOG.warn("a disk of broker {} is late: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
+        LOG.warn("a disk of broker {} is slow: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
         var command =
                 new MetadataCommand.AlterIsr(new RequestId(UUID.randomUUID()), beat.broker(), beat.epoch(), leaving);
         // Whatever comes of it, the next heartbeat shows what is left to do.

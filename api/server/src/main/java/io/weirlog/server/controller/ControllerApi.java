@@ -175,7 +175,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 .or(() -> request.getIncarnation().size() != TopicId.BYTES
                                 || request.getBrokerEpoch() < 0
                                 || request.getMetadataIndex() < 0
-                        ? Optional.of(ServerProblems.invalidRequest("a heartbeat that cannot be"))
+                        ? Optional.of(ServerProblems.invalidRequest("an invalid heartbeat"))
                         : Optional.empty());
     }
 

@@ -207,6 +207,6 @@ public final class Controllers implements MetadataListener {
 
     public synchronized Endpoint address(BrokerId controller) {
         return find(controller)
-                .orElseThrow(() -> new IllegalStateException("node " + controller + " is no controller any more"));
+                .orElseThrow(() -> new IllegalStateException("node " + controller + " is no longer a controller"));
     }
 }

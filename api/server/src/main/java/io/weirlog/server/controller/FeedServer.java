@@ -128,7 +128,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
                 follower.call.onNext(follower.parts.remove());
             }
         } catch (RuntimeException e) {
-            LOG.debug("a follower of the metadata went away", e);
+            LOG.debug("a metadata follower disconnected", e);
             followers.remove(follower);
         }
     }
@@ -199,7 +199,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
                     ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
                     "this node is not one of the controllers: follow another one"))));
         } catch (IllegalStateException alreadyEnded) {
-            LOG.debug("a follower of the metadata had gone");
+            LOG.debug("a metadata follower had disconnected");
         }
     }
 
@@ -208,7 +208,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         try {
             heartbeat();
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("no heartbeat could be sent to those who follow the metadata", e);
+            LOG.warn("no heartbeat could be sent to the metadata followers", e);
         }
     }
 

@@ -54,7 +54,7 @@ public final class ReadYourWritesClient implements MetadataClient {
             return CompletableFuture.completedFuture(reply);
         }
         var behind = new MetadataUnavailableException(
-                "it is done at metadata index " + index.getAsLong() + ", but this node has not heard of it within "
+                "it was applied at metadata index " + index.getAsLong() + ", but this node has not received it within "
                         + WAIT_MAX,
                 false,
                 null);

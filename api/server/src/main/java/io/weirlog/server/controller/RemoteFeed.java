@@ -99,7 +99,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         if (following == null) {
             connect();
         } else if (now - following.heardNanos > SILENCE_MAX.toNanos()) {
-            following.cancel("nothing was heard of it for " + SILENCE_MAX);
+            following.cancel("it was silent for " + SILENCE_MAX);
             failed(following, "it fell silent");
         }
     }
@@ -137,7 +137,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         } else if (now - toldNanos >= REPORT_INTERVAL.toNanos()) {
             toldNanos = now;
             LOG.warn(
-                    "no controller has told the metadata for {} s; the last one tried was node {}: {}",
+                    "no controller has sent metadata for {} s; the last one tried was node {}: {}",
                     TimeUnit.NANOSECONDS.toSeconds(now - lostNanos),
                     node,
                     reason);
@@ -200,7 +200,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
                     }
                     failures = 0;
                 } catch (MalformedRecordException | InvariantViolation e) {
-                    LOG.error("node {} sent metadata that cannot be followed; all are asked for anew", node, e);
+                    LOG.error("node {} sent metadata that cannot be applied; requesting a snapshot", node, e);
                     state = MetadataState.EMPTY;
                     cancel("the metadata cannot be followed");
                     failed(this, String.valueOf(e.getMessage()));

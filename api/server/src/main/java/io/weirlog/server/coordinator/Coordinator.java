@@ -245,7 +245,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             carryOut(current, machine.step(event));
             machine.nextTickMillis().ifPresent(millis -> ticks.schedule(millis, now().monotonicMillis()));
         } catch (InvariantViolation e) {
-            LOG.error("the {} of {} contradict themselves", kind.subject().many(), name(), e);
+            LOG.error("the {} of {} are inconsistent", kind.subject().many(), name(), e);
             end(String.valueOf(e.getMessage()));
         }
     }
@@ -318,7 +318,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         }
         ended = true;
         var since = unready.isOver() ? dependencies.clock().nanoTime() : unready.sinceNanos();
-        unready = new Unready(since, "it begins anew, since the last time " + why);
+        unready = new Unready(since, "it is reloading, because last time " + why);
         LOG.info("the coordinator of {} in epoch {} ends: {}", name(), leadership.epoch(), why);
         ticks.cancel();
         memory.close();
@@ -331,6 +331,6 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
 
     @Override
     public void close() {
-        sequential.execute(() -> end("it leads the partition no longer"));
+        sequential.execute(() -> end("it no longer leads the partition"));
     }
 }

@@ -105,7 +105,7 @@ final class EpochLog {
                     PartitionView.Following _,
                     PartitionView.Opening _,
                     PartitionView.Failed _,
-                    PartitionView.Closed _ -> listener.lost("it leads the partition no longer");
+                    PartitionView.Closed _ -> listener.lost("it no longer leads the partition");
         }
     }
 
@@ -145,7 +145,7 @@ final class EpochLog {
             case AppendResult.Repeated _ -> throw new IllegalStateException("it names no producer");
             case AppendResult.NotAppended(var refusal) -> listener.lost("an append was refused: " + refusal);
             case AppendResult.Unknown(var cause, var message) ->
-                listener.lost("an append is unknown: " + cause + ", " + message);
+                listener.lost("an append has an unknown result: " + cause + ", " + message);
         }
     }
 }

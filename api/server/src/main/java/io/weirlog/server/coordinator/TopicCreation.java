@@ -59,7 +59,7 @@ public final class TopicCreation {
         made.ifPresent(awaitOpen);
         return made.isPresent()
                 ? Optional.empty()
-                : Optional.of("another broker has made it, and this one has yet to hear of it");
+                : Optional.of("another broker created it, and this one does not know it yet");
     }
 
     /// One that is just being restarted shall have its replica.

@@ -60,7 +60,7 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
     @Override
     public GroupReply busy(int requestsMax) {
         return new GroupReply.Refused(
-                GroupError.BUSY, "the group's coordinator has " + requestsMax + " requests under way: try again later");
+                GroupError.BUSY, "the group's coordinator has " + requestsMax + " requests in flight: try again later");
     }
 
     @Override

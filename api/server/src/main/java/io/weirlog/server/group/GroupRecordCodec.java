@@ -76,7 +76,7 @@ public final class GroupRecordCodec {
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedRecordException("a record of a group that cannot be read", e);
         } catch (InvariantViolation e) {
-            throw new MalformedRecordException("a record of a group that contradicts itself", e);
+            throw new MalformedRecordException("a record of a group that is inconsistent", e);
         }
     }
 

@@ -77,7 +77,7 @@ public final class TransactionConfirmations {
                         obstacle.isEmpty() && OffsetsTopic.in(topics.image()).isPresent()
                                 ? confirm(transactionalId, producerId, epoch, group, joins)
                                 : CompletableFuture.completedFuture(
-                                        new Confirmation.Unavailable("the topic for groups cannot be made: "
+                                        new Confirmation.Unavailable("the topic for groups cannot be created: "
                                                 + obstacle.orElse("it is not known here yet"))));
     }
 }

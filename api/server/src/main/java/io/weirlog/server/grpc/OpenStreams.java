@@ -70,7 +70,7 @@ public final class OpenStreams implements AutoCloseable {
             try {
                 news.accept(stream);
             } catch (RuntimeException | OutOfMemoryError e) {
-                LOG.warn("a stream could not be told that its broker lives, or stops", e);
+                LOG.warn("could not send a keep-alive or shutdown notice on a stream", e);
             }
         }
     }

@@ -136,7 +136,7 @@ final class ThrottledCall<Q, R> extends ServerCall.Listener<Q> implements OpenSt
         try {
             within.run(step);
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("a call failed that had waited for its client's quota", e);
+            LOG.error("a throttled call failed", e);
             call.end(ServerProblems.internal("the call failed: see the broker's log"));
         }
     }

@@ -158,7 +158,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return switch (cause) {
             case TooLongHttpLineException _ -> HttpAnswer.text(414, "the address is too long");
             case TooLongHttpHeaderException _ -> HttpAnswer.text(431, "the headers are too long");
-            default -> HttpAnswer.text(400, "this is no request that HTTP/1.1 knows");
+            default -> HttpAnswer.text(400, "this is not a valid HTTP/1.1 request");
         };
     }
 
@@ -236,7 +236,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             try {
                 context.executor().execute(() -> send(context, answer, whole));
             } catch (RejectedExecutionException e) {
-                LOG.debug("not answered, for the node stops", e);
+                LOG.debug("not answered: the node is stopping", e);
             }
         }));
     }

@@ -124,7 +124,7 @@ public final class JsonApi {
 
     private HttpAnswer explained(HttpCall call, List<String> path) throws HttpRefusal {
         if (path.get(1).equals("user") && records.isEmpty()) {
-            throw HttpRefusal.of(404, "users are not told of here: see http.records.enable");
+            throw HttpRefusal.of(404, "users are not served here: see http.records.enable");
         }
         return new ExplainCalls(servicesFor(call)).explain(path.subList(1, path.size()), call.query());
     }

@@ -87,8 +87,7 @@ final class JsonCalls {
 
     HttpAnswer read(String topic, Query query) throws HttpRefusal {
         var partition = (int) query.integer("partition", 0, Integer.MAX_VALUE)
-                .orElseThrow(() ->
-                        HttpRefusal.of("say which 'partition' to read: /v1/topics/{topic} tells which there are"));
+                .orElseThrow(() -> HttpRefusal.of("say which 'partition' to read: /v1/topics/{topic} lists them"));
         var recordsMax = (int) query.integer("max_records", 1, RECORDS_MAX).orElse(RECORDS_DEFAULT);
         var bytesMax = (int) query.integer("max_bytes", 1, FETCH_BYTES_MAX).orElse(FETCH_BYTES_MAX);
         var wait = query.text("wait");

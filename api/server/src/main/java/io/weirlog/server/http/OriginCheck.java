@@ -37,7 +37,7 @@ final class OriginCheck {
         var origins = call.headers().getAll(HttpHeaderNames.ORIGIN);
         if (!origins.stream().allMatch(origin -> isOwn(origin, host))
                 || (origins.isEmpty() && isPartOfAnotherSite(call.headers()))) {
-            throw HttpRefusal.of(403, "a web page from elsewhere has no access to topics and records");
+            throw HttpRefusal.of(403, "cross-origin requests may not access topics and records");
         }
         if (call.fromHere()
                 && host.filter(authority -> !isOwnName(name(authority))).isPresent()) {

@@ -34,7 +34,7 @@ record Query(Map<String, String> parameters) {
                         + String.join(", ", known));
             }
             if (parameters.put(name, equals < 0 ? "" : decoded(part.substring(equals + 1))) != null) {
-                throw HttpRefusal.of("parameter '" + name + "' is there twice");
+                throw HttpRefusal.of("parameter '" + name + "' is given twice");
             }
         }
         return new Query(parameters);
@@ -58,8 +58,7 @@ record Query(Map<String, String> parameters) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw HttpRefusal.of(
-                    "the address is not encoded as addresses are: '" + ServerProblems.shortened(text) + "'");
+            throw HttpRefusal.of("the URL is not correctly encoded: '" + ServerProblems.shortened(text) + "'");
         }
     }
 

@@ -50,8 +50,8 @@ final class RequestBody {
             }
         } catch (JsonParseException | IOException e) {
             var cause = e.getCause() instanceof CharacterCodingException ? "it is not UTF-8" : e.getMessage();
-            throw HttpRefusal.of("the body is no JSON: " + ServerProblems.shortened(String.valueOf(cause)));
+            throw HttpRefusal.of("the body is not JSON: " + ServerProblems.shortened(String.valueOf(cause)));
         }
-        throw HttpRefusal.of("the body is no JSON: something follows its end");
+        throw HttpRefusal.of("the body is not JSON: it has trailing content");
     }
 }

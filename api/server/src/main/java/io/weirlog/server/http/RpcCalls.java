@@ -71,9 +71,9 @@ final class RpcCalls {
         try {
             JsonFormat.parser().merge(body.toString(), request);
         } catch (InvalidProtocolBufferException e) {
-            throw HttpRefusal.of(
-                    "the body is no " + rpc.request.getDescriptorForType().getName() + ": "
-                            + ServerProblems.shortened(String.valueOf(e.getMessage())));
+            throw HttpRefusal.of("the body is not a valid "
+                    + rpc.request.getDescriptorForType().getName() + ": "
+                    + ServerProblems.shortened(String.valueOf(e.getMessage())));
         }
         var options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         var response = ClientCalls.blockingUnaryCall(services, rpc.method, options, request.build());

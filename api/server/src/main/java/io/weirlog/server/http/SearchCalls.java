@@ -107,7 +107,7 @@ final class SearchCalls {
         for (var part : next.split(",", -1)) {
             var position = POSITION.matcher(part);
             if (!position.matches() || positions.size() >= PARTITIONS_MAX) {
-                throw HttpRefusal.of("'next' must be that of a former answer");
+                throw HttpRefusal.of("'next' must come from a previous response");
             }
             positions.put(Integer.valueOf(position.group(1)), Long.valueOf(position.group(2)));
         }

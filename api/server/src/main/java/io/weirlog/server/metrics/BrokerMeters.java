@@ -30,7 +30,7 @@ public final class BrokerMeters implements AutoCloseable {
                 held -> count(held, PartitionView.Leading.class));
         gauge(
                 "weirlog.partitions.failed",
-                "Partitions out of service here",
+                "Offline partitions on this broker",
                 held -> count(held, PartitionView.Failed.class));
         recovery();
         cleaner();
@@ -43,32 +43,28 @@ public final class BrokerMeters implements AutoCloseable {
     private void directory(Path folder) {
         meters.gauge(
                 "weirlog.data.directory.offline",
-                "1 if the data directory has failed and its partitions are out of service",
+                "1 if the data directory has failed and its partitions are offline",
                 () -> {
                     var problem = partitions.dataDirectories().getOrDefault(folder, Optional.empty());
                     return problem.isPresent() ? 1 : 0;
                 },
                 "directory",
                 folder.toString());
-        disk(
-                "usable",
-                "What the data directory's file system has left for the node",
-                folder,
-                FileStore::getUsableSpace);
+        disk("usable", "Usable space on the data directory's file system", folder, FileStore::getUsableSpace);
         meters.gauge(
                 "weirlog.data.directory.stray.bytes",
                 "The size of the partition directories that were put aside as *.stray",
                 () -> partitions.strayBytes(folder),
                 "directory",
                 folder.toString());
-        disk("total", "How large the data directory's file system is", folder, FileStore::getTotalSpace);
+        disk("total", "The size of the data directory's file system", folder, FileStore::getTotalSpace);
         scrubber(folder);
     }
 
     private void scrubber(Path folder) {
         scrubbed("read.bytes", "Bytes that the scrubber has read", folder, ScrubStats::readBytes);
-        scrubbed("damaged.segments", "Segments in which it found damaged batches", folder, ScrubStats::damagedSegments);
-        scrubbed("damaged.indexes", "Segments in which it found a damaged index", folder, ScrubStats::damagedIndexes);
+        scrubbed("damaged.segments", "Scrubbed segments with damaged batches", folder, ScrubStats::damagedSegments);
+        scrubbed("damaged.indexes", "Scrubbed segments with a damaged index", folder, ScrubStats::damagedIndexes);
         if (partitions.scrubber().isRecurring()) {
             meters.gauge(
                     "weirlog.scrub.age.seconds",
@@ -144,11 +140,11 @@ public final class BrokerMeters implements AutoCloseable {
                 held -> held.cleanerStats().running());
         gauge(
                 "weirlog.log.cleaner.uncleanable.logs",
-                "Logs that are left alone since their cleaning failed",
+                "Logs that are skipped because their cleaning failed",
                 held -> held.cleanerStats().uncleanableLogs());
         gauge(
                 "weirlog.log.cleaner.dirty.ratio.max",
-                "The dirtiest log's dirty share",
+                "The highest dirty ratio of any log",
                 held -> held.cleanerStats().dirtyRatioMax());
     }
 

@@ -41,7 +41,7 @@ public final class ClusterMeters implements AutoCloseable {
         this.meters = new MeterSet(registry);
         this.image = image;
         gauge("weirlog.cluster.brokers", "Brokers that are registered", Counts::brokers);
-        gauge("weirlog.cluster.brokers.fenced", "Brokers that are out of service", Counts::fenced);
+        gauge("weirlog.cluster.brokers.fenced", "Brokers that are fenced", Counts::fenced);
         gauge("weirlog.cluster.partitions", "Partitions of all topics", Counts::partitions);
         gauge("weirlog.cluster.partitions.offline", "Partitions without a leader", Counts::offline);
         gauge(

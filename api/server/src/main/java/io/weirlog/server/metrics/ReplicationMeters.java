@@ -71,13 +71,10 @@ public final class ReplicationMeters implements AutoCloseable {
                 "weirlog.partitions.under.min.isr",
                 "Partitions led here with fewer replicas in sync than min.insync.replicas",
                 PartitionStatus::underMinInSync);
-        counter(
-                "weirlog.replication.isr.shrinks",
-                "In-sync sets led here that lost a replica",
-                ReplicationStats::isrShrinks);
+        counter("weirlog.replication.isr.shrinks", "ISR shrinks of partitions led here", ReplicationStats::isrShrinks);
         counter(
                 "weirlog.replication.isr.expands",
-                "In-sync sets led here that got a replica",
+                "ISR expansions of partitions led here",
                 ReplicationStats::isrExpands);
         counter(
                 "weirlog.replication.follower.read.bytes",
@@ -99,21 +96,21 @@ public final class ReplicationMeters implements AutoCloseable {
         for (var kind : BadInput.values()) {
             meters.counter(
                     "weirlog.replication.refused",
-                    "What other brokers sent that makes no sense",
+                    "Invalid messages from other brokers",
                     partitions.replicationStats(),
                     stats -> stats.refused(kind),
                     "kind",
                     kind.name().toLowerCase(Locale.ROOT));
         }
-        lagRecords = changing("weirlog.replication.lag.records", "The most that a follower lacks of any partition");
-        lagSeconds = changing("weirlog.replication.lag.seconds", "The longest that a follower was not caught up");
-        credit = changing("weirlog.replication.stream.credit.bytes", "What a follower may still be sent");
-        topicBytes = changing("weirlog.topic.size.bytes", "The topic's partitions on this broker together");
+        lagRecords = changing("weirlog.replication.lag.records", "A follower's largest lag in any partition");
+        lagSeconds = changing("weirlog.replication.lag.seconds", "A follower's longest time lag in any partition");
+        credit = changing("weirlog.replication.stream.credit.bytes", "A follower's remaining flow-control credit");
+        topicBytes = changing("weirlog.topic.size.bytes", "The size of the topic's partitions on this broker");
         topicBytesMax = changing("weirlog.topic.partition.size.bytes.max", "The topic's largest partition here");
-        partitionBytes = changing("weirlog.partition.size.bytes", "The partition on this broker");
+        partitionBytes = changing("weirlog.partition.size.bytes", "The size of the partition on this broker");
         var latency = meters.timer(
                 "weirlog.replication.watermark.latency",
-                "From a write by the leader until the high watermark had passed it",
+                "Time from the leader's write until the high watermark passed it",
                 LATENCIES);
         partitions.replicationStats().onWatermarkNanos(nanos -> latency.record(nanos, TimeUnit.NANOSECONDS));
     }

@@ -50,7 +50,7 @@ final class RequestMeters implements AutoCloseable {
                     stage,
                     meters.timer(
                             "weirlog.append.stage",
-                            "What appends to partitions led here spend in each stage",
+                            "Time that appends to partitions led here spend in each stage",
                             DURATIONS,
                             "stage",
                             stage.tag()));
@@ -95,7 +95,7 @@ final class RequestMeters implements AutoCloseable {
         private Timer timer(String code) {
             return meters.timer(
                     "weirlog.request",
-                    "From a request's arrival until it was answered",
+                    "Time from a request's arrival to its response",
                     DURATIONS,
                     "method",
                     tag(name),

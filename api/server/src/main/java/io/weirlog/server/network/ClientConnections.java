@@ -62,7 +62,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private Counter refused(String limit) {
         return meters.counter(
                 "weirlog.connections.refused",
-                "Connections refused since the node, or their address, had as many as it may",
+                "Connections refused at the limit of the node or of their address",
                 "limit",
                 limit);
     }
@@ -111,7 +111,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
         if (leftOut.isPresent()) {
             LOG.warn(
                     "a connection of {} was refused: the broker is at its limit of {}; {} more were refused since the"
-                            + " last time that this was told, and the next ones are not told of for {} s",
+                            + " last warning; the next ones are not logged for {} s",
                     host(peer),
                     limit,
                     leftOut.getAsLong(),

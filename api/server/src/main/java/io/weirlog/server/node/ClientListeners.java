@@ -64,7 +64,7 @@ final class ClientListeners implements AutoCloseable {
         try {
             action.accept(one.listener());
         } catch (RuntimeException e) {
-            LOG.error("the listener '{}' could not be stopped in order", one.name(), e);
+            LOG.error("the listener '{}' did not stop cleanly", one.name(), e);
         }
     }
 }

@@ -141,7 +141,7 @@ final class DiskWatchdog implements AutoCloseable {
             }
             listeners.forEach(Runnable::run);
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("the disks could not be watched", e);
+            LOG.warn("the disk check failed", e);
         }
     }
 

@@ -81,7 +81,7 @@ public final class Node implements AutoCloseable {
             resources.opened((AutoCloseable) () -> stop(executor));
             var meters = resources.opened(new NodeMeters(config.nodeId()));
             Gauge.builder("weirlog.version", () -> 1)
-                    .description("1, with the version that runs")
+                    .description("1, labelled with the running version")
                     .tag("version", BuildInfo.VERSION)
                     .register(meters.registry());
             http = openHttp(meters);
@@ -158,7 +158,7 @@ public final class Node implements AutoCloseable {
             if (network.httpRecords()) {
                 port.serve(JsonApi.whole(
                         served.localClients(), names, network.console().maskedFields(), httpAuthorizer));
-                LOG.info("topics and records are served over HTTP too, to everybody who reaches that port");
+                LOG.info("topics and records are served over HTTP too, to any client that can reach that port");
             } else if (console) {
                 port.serve(JsonApi.watching(served.localClients(), names, httpAuthorizer));
             }

@@ -182,14 +182,13 @@ final class NodeBroker implements AutoCloseable {
             var _ = begun.failure().thenAccept(failure::complete);
             while (!begun.awaitInService(IN_SERVICE_REPORT_INTERVAL)) {
                 if (begun.failure().isDone()) {
-                    throw new NodeStartException("the broker was put out of service: "
+                    throw new NodeStartException("the broker failed before it was unfenced: "
                             + begun.failure().join().getMessage());
                 }
                 if (failure.isDone()) {
-                    throw new NodeStartException(
-                            "the broker failed while it waited for its service: " + failure.join());
+                    throw new NodeStartException("the broker failed while it waited to be unfenced: " + failure.join());
                 }
-                LOG.warn("waiting for the active controller to put this broker into service");
+                LOG.warn("waiting for the active controller to unfence this broker");
             }
             // The answer may have come before the metadata that say the same, and before the roles that they give.
             awaitUnfencedInMetadata();
@@ -281,7 +280,7 @@ final class NodeBroker implements AutoCloseable {
                             : "recovering " + recovery);
         }
         if (!begun.inService() || isFencedIn(metadata.feed().image())) {
-            return new Readiness.State.NotReady("the broker is out of service");
+            return new Readiness.State.NotReady("the broker is fenced");
         }
         // Disks that are all late alike would take the whole cluster out of its load balancer.
         var late = lateDisks;
@@ -355,10 +354,10 @@ final class NodeBroker implements AutoCloseable {
                 CleanShutdownFile.write(cleanStop, begun.epoch());
             }
             if (!begun.stopped(LEAVE_MAX)) {
-                LOG.info("stopping without having been taken out of service: the controllers will notice");
+                LOG.info("stopping without having been fenced: the controllers will notice");
             }
         } catch (IOException e) {
-            LOG.error("the clean stop could not be recorded; replicas are caught up anew at the next start", e);
+            LOG.error("the clean stop could not be recorded; replicas must catch up again at the next start", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

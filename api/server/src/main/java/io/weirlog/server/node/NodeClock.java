@@ -73,7 +73,7 @@ final class NodeClock implements ReplicationClock {
         var trustedMillis = retention.trustedNow(wallMillis, monotonicMillis());
         if (trustedMillis < wallMillis && !behind) {
             LOG.warn(
-                    "the clock has jumped to {}, or the node was stopped for long: retention goes by {} and catches up"
+                    "the clock has jumped to {}, or the node was stopped for long: retention uses {} and catches up"
                             + " by an hour a minute",
                     Instant.ofEpochMilli(wallMillis),
                     Instant.ofEpochMilli(trustedMillis));

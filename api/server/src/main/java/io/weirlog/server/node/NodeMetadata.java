@@ -286,7 +286,7 @@ final class NodeMetadata implements AutoCloseable {
                 .filter(voters -> !voters.againstStopOf(config.nodeId().value()).isEmpty())
                 .isPresent()) {
             if (System.nanoTime() - deadlineNanos >= 0) {
-                LOG.warn("stopping though the other controllers are no majority");
+                LOG.warn("stopping although the other controllers do not form a majority");
                 return;
             }
             LockSupport.parkNanos(DISPENSABLE_LOOK_INTERVAL.toNanos());

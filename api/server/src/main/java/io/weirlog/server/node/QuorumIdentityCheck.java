@@ -45,9 +45,9 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch 
                     LOG.warn("waiting for the metadata from the controllers");
                 }
             } else if (now - begunNanos >= COMPLETE_MAX.toNanos()) {
-                throw new NodeStartException("the metadata do not know broker " + config.nodeId()
+                throw new NodeStartException("the metadata has no broker " + config.nodeId()
                         + ", but it has partitions (" + partition.get()
-                        + "): they are those of another quorum, or the broker was unregistered. Check"
+                        + "): they belong to another quorum, or the broker was unregistered. Check"
                         + " controller.quorum; if it was unregistered, move its partitions away");
             }
             if (stopping.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {

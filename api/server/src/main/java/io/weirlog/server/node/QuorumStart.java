@@ -32,10 +32,10 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         var former = formerState();
         if (!config.is(Role.CONTROLLER)) {
             if (former == PreviousVoterState.VOTER) {
-                throw new NodeStartException("this node is a controller, by its folder " + directory
-                        + ", but its roles do not say so: the metadata could lose their majority. Put 'controller' back"
+                throw new NodeStartException("this node is a controller, according to its directory " + directory
+                        + ", but its roles do not say so: the metadata quorum could lose its majority. Put 'controller' back"
                         + " into roles and start it, then: weirlog controller remove " + config.nodeId()
-                        + " (if it was removed while it was down, move that folder away)");
+                        + " (if it was removed while it was down, move that directory away)");
             }
             if (former == PreviousVoterState.REMOVED) {
                 putAside();
@@ -64,7 +64,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         try {
             return MetadataQuorum.formerState(directory);
         } catch (IOException e) {
-            throw new NodeStartException("cannot read the metadata folder " + directory + ": " + e, e);
+            throw new NodeStartException("cannot read the metadata directory " + directory + ": " + e, e);
         }
     }
 
@@ -77,12 +77,12 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
                 if (!Files.exists(aside)) {
                     Files.move(directory, aside);
                     Files.createDirectory(directory);
-                    LOG.info("the metadata of the time when this node was a controller are in {} now", aside);
+                    LOG.info("this former controller's metadata was moved to {}", aside);
                     return;
                 }
             }
         } catch (IOException e) {
-            throw new NodeStartException("cannot put the former metadata folder " + directory + " aside: " + e, e);
+            throw new NodeStartException("cannot put the former metadata directory " + directory + " aside: " + e, e);
         }
     }
 

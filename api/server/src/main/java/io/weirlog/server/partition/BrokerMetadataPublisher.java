@@ -80,7 +80,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                             .ifPresent(topic ->
                                     assign(image, topic, changed.partition().partition()));
                 case MetadataEvent.ProducerIdsAllocated(var next) ->
-                    LOG.debug("producer ids are given out up to {}", next);
+                    LOG.debug("producer ids are allocated up to {}", next);
                 case MetadataEvent.BrokerChanged(var broker) -> standingChanged(image, broker.id());
                 case MetadataEvent.GenerationsChanged(var broker, var generations) ->
                     LOG.debug("the directories of broker {} have the generations {}", broker, generations);

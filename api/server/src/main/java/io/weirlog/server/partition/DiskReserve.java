@@ -89,7 +89,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     private void meters(Directory directory) {
         gauge(
                 "weirlog.data.directory.hours.to.full",
-                "Hours until only disk.reserve is left, if the disk goes on filling as in the last hour",
+                "Hours until only disk.reserve is left, at the fill rate of the last hour",
                 directory,
                 () -> directory.hoursToFull);
         gauge(
@@ -108,7 +108,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         try {
             measure();
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("the room on the data directories' disks could not be measured", e);
+            LOG.warn("the free space of the data directories could not be measured", e);
         }
     }
 
@@ -142,7 +142,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
                     directory.folder,
                     reserveBytes);
         } else {
-            LOG.info("data directory {} has room again: appends are taken", directory.folder);
+            LOG.info("data directory {} has free space again: appends resume", directory.folder);
         }
     }
 

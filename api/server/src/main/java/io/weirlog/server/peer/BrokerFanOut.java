@@ -73,7 +73,7 @@ public final class BrokerFanOut {
         var answers = brokers.stream()
                 .map(broker -> CompletableFuture.supplyAsync(() -> ask(broker, own, question), executor)
                         .exceptionally(failure -> {
-                            LOG.warn("broker {} could not be asked how it is doing", broker.id(), failure);
+                            LOG.warn("broker {} could not be asked for its status", broker.id(), failure);
                             return new Answer.Silence<>();
                         })
                         // This broker too may hang, on a disk that gives no answer.
@@ -119,7 +119,7 @@ public final class BrokerFanOut {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 return new Answer.Older<>();
             }
-            LOG.info("broker {} did not say how it is doing: {}", broker.id(), e.getMessage());
+            LOG.info("broker {} did not report its status: {}", broker.id(), e.getMessage());
             return new Answer.Silence<>();
         } catch (IllegalStateException e) {
             LOG.debug("this node stops", e);

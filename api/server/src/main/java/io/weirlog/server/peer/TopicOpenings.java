@@ -91,7 +91,7 @@ public final class TopicOpenings {
                             .build())
                     .getOpen();
         } catch (StatusRuntimeException e) {
-            LOG.debug("broker {} did not say whether topic {} is open", leader, topic.name(), e);
+            LOG.debug("broker {} did not report whether topic {} is open", leader, topic.name(), e);
             return false;
         }
     }

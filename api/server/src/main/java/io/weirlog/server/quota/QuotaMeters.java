@@ -36,7 +36,7 @@ final class QuotaMeters implements AutoCloseable {
                             key,
                             meters.timer(
                                     "weirlog.quota.delay",
-                                    "How long clients beyond a quota were told to wait, for each request",
+                                    "Throttle time of each request from a client over its quota",
                                     List.of(),
                                     "quota",
                                     tag(key)));
@@ -45,7 +45,7 @@ final class QuotaMeters implements AutoCloseable {
                             key,
                             meters.counter(
                                     "weirlog.quota.refused",
-                                    "Requests refused since their client is beyond a quota",
+                                    "Requests refused because their client exceeded a quota",
                                     "quota",
                                     tag(key)));
             }
@@ -65,8 +65,8 @@ final class QuotaMeters implements AutoCloseable {
         var leftOut = logLimiter.take(nowNanos);
         if (leftOut.isPresent()) {
             LOG.info(
-                    "{} is beyond its quota {} and waits {} ms; {} more waits since the last time that this was told,"
-                            + " and the next ones are not told of for {} s",
+                    "{} has exceeded its quota {} and waits {} ms; {} more waits since the last warning;"
+                            + " the next ones are not logged for {} s",
                     client,
                     tag(key),
                     TimeUnit.NANOSECONDS.toMillis(owedNanos),

@@ -121,7 +121,7 @@ public final class LeaderQuery<Q, A> {
         }
 
         private static Problem problem(Optional<BrokerId> broker, @Nullable Throwable failure) {
-            var cause = failure == null ? new IllegalStateException("it answered something else") : failure;
+            var cause = failure == null ? new IllegalStateException("it sent an unexpected response") : failure;
             return broker.map(id -> Relay.problem(id, cause))
                     .orElseGet(() -> ServerProblems.internal("the request failed: see the broker's log"));
         }

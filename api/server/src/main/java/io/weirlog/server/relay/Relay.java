@@ -95,7 +95,7 @@ public final class Relay implements AutoCloseable {
         try {
             timers.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("not done, for the node stops", e);
+            LOG.debug("not done: the node is stopping", e);
         }
     }
 
@@ -159,7 +159,7 @@ public final class Relay implements AutoCloseable {
         var _ = answer.whenComplete((_, _) -> {
             leave(rpc);
             if (answer.isCancelled()) {
-                call.get().cancel("nobody waits for it any more", null);
+                call.get().cancel("the caller no longer waits for it", null);
             }
         });
         ClientCalls.asyncUnaryCall(call.get(), request, new Answered<>(broker, answer));

@@ -16,8 +16,8 @@ final class RelayMeters implements AutoCloseable {
     RelayMeters(MeterRegistry registry, InFlight inFlight) {
         this.meters = new MeterSet(registry);
         for (var rpc : RelayedRpc.values()) {
-            requests.put(rpc, counter("weirlog.relay.requests", "Requests passed on to other brokers", rpc));
-            bytes.put(rpc, counter("weirlog.relay.bytes", "Bytes of record batches passed on, either way", rpc));
+            requests.put(rpc, counter("weirlog.relay.requests", "Requests forwarded to other brokers", rpc));
+            bytes.put(rpc, counter("weirlog.relay.bytes", "Bytes of record batches forwarded, both ways", rpc));
             meters.gauge(
                     "weirlog.relay.in.flight",
                     "Requests that wait for other brokers on behalf of clients",

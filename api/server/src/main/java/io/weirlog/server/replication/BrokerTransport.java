@@ -75,7 +75,7 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
         var broker = brokers.apply(leader);
         var address = broker.flatMap(addresses);
         if (address.isEmpty()) {
-            listener.ended("the metadata know no address of broker " + leader);
+            listener.ended("the metadata has no address for broker " + leader);
             return new Nowhere();
         }
         var initial = FollowRequest.newBuilder()

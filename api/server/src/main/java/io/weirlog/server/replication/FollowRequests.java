@@ -147,7 +147,7 @@ final class FollowRequests {
                 || open.getLeaderEpoch() < 0
                 || open.getBrokerEpoch() < 0
                 || (open.hasLastEpoch() && open.getLastEpoch() < 0)) {
-            throw new Malformed("an opening with a number that cannot be");
+            throw new Malformed("an opening with an invalid number");
         }
         var partition = new TopicPartition(TopicId.fromBytes(open.getTopicId().toByteArray()), open.getPartition());
         if (!aliases.learn(open.getAlias(), partition)) {

@@ -103,7 +103,7 @@ final class FollowerSession implements Outbound<ToFollower> {
 
     /// The follower's broker has sent what cannot be.
     void nonsense(String what) {
-        LOG.warn("follower broker {} said nonsense: {}", stream == null ? "?" : stream.follower(), what);
+        LOG.warn("follower broker {} sent an invalid message: {}", stream == null ? "?" : stream.follower(), what);
         admission.stats().refuse(BadInput.MESSAGE);
         refuse(ServerProblems.invalidRequest(what));
     }

@@ -152,7 +152,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
                     writeAll(open);
                 });
             } catch (RejectedExecutionException e) {
-                LOG.debug("nothing is sent any more, for all is being closed", e);
+                LOG.debug("not sent: the broker is shutting down", e);
                 dropAll();
             }
         }
@@ -226,8 +226,8 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
             };
             var _ = open.eventLoop().schedule(close, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } else if (open.isActive() && !open.isWritable()) {
-            LOG.warn("{} takes nothing any more: its connection is closed", open.remoteAddress());
-            farewell = "the other broker took nothing any more";
+            LOG.warn("{} has stopped reading: its connection is closed", open.remoteAddress());
+            farewell = "the other broker stopped reading";
             var _ = open.close();
         }
     }

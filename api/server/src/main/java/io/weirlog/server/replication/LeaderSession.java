@@ -68,9 +68,9 @@ final class LeaderSession implements Outbound<ToLeader> {
 
     /// The leader's broker has sent what cannot be.
     void nonsense(String what) {
-        LOG.warn("a leader's broker said nonsense: {}", what);
+        LOG.warn("a leader sent an invalid message: {}", what);
         close("nonsense: " + what);
-        listener.ended("the leader said nonsense: " + what);
+        listener.ended("the leader sent an invalid message: " + what);
     }
 
     /// The stream has ended, whoever ended it.

@@ -44,7 +44,7 @@ public final class AccessProblems {
                             + " --token-file or --login");
         }
         var message = "'" + client.principalName() + "' has no right to " + describe(need)
-                + ", which need not exist: 'weirlog acl explain' tells what is missing";
+                + ", which need not exist: 'weirlog acl explain' shows what is missing";
         return need instanceof RequiredPermission.Right(var operation, var type, var name)
                 ? Problems.problem(
                         Status.Code.PERMISSION_DENIED,

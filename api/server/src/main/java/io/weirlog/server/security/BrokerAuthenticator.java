@@ -141,7 +141,7 @@ public final class BrokerAuthenticator implements Authenticator {
                         .filter(name -> !name.isEmpty())
                         .findFirst()
                         .orElseThrow(() -> new LoginRefused(
-                                "the certificate of " + subject + " stands for no user (auth.certificate.rules)"));
+                                "the certificate of " + subject + " maps to no user (auth.certificate.rules)"));
                 checkName(user);
                 yield client.provedToBe(user);
             }

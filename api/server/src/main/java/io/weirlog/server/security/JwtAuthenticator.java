@@ -28,15 +28,15 @@ final class JwtAuthenticator {
     private static final int REMEMBERED_MAX = 10_000;
     private static final Duration REMEMBERED_FOR = Duration.ofMinutes(1);
     private static final String INVALID = "the token is not valid: ";
-    private static final String UNTRUSTED = "nobody whom this cluster trusts has signed it";
+    private static final String UNTRUSTED = "it is not signed by a trusted key";
     private static final Map<Integer, String> MISTAKES = Map.of(
             ErrorCodes.EXPIRED, "it has expired",
-            ErrorCodes.EXPIRATION_MISSING, "it does not say when it expires",
+            ErrorCodes.EXPIRATION_MISSING, "it has no expiry time",
             ErrorCodes.NOT_YET_VALID, "it is not valid yet",
-            ErrorCodes.AUDIENCE_MISSING, "it does not say for whom it is made",
-            ErrorCodes.AUDIENCE_INVALID, "it is made for somebody else (auth.oidc.audience)",
-            ErrorCodes.ISSUER_MISSING, "it does not say whose it is",
-            ErrorCodes.ISSUER_INVALID, "it is of another issuer (auth.oidc.issuer)");
+            ErrorCodes.AUDIENCE_MISSING, "it names no audience",
+            ErrorCodes.AUDIENCE_INVALID, "it is for another audience (auth.oidc.audience)",
+            ErrorCodes.ISSUER_MISSING, "it names no issuer",
+            ErrorCodes.ISSUER_INVALID, "it is from another issuer (auth.oidc.issuer)");
 
     private final NodeConfig.Oidc config;
     private final VerificationKeyResolver keys;

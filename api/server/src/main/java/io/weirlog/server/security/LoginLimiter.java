@@ -31,7 +31,7 @@ final class LoginLimiter {
         try {
             if (working.getQueueLength() >= WAITING_MAX || !working.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
                 throw new LoginRefused(
-                        LoginRefused.Cause.OVERLOADED, "too many log in by " + proof + " at the moment: try again");
+                        LoginRefused.Cause.OVERLOADED, "too many logins by " + proof + " at the moment: try again");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -15,13 +15,13 @@ public final class OpenPorts {
         var notices = new ArrayList<String>();
         var network = config.network();
         if (network.auth().mode() != AuthMode.ON && isReachable(network.clientHost())) {
-            notices.add("whoever reaches " + network.clientHost()
+            notices.add("any client that reaches " + network.clientHost()
                     + " may read, write and administer everything: auth.mode is not on");
         }
         if (network.auth().mode() == AuthMode.ON
                 && network.tls().isEmpty()
                 && isReachable(config.cluster().internalHost())) {
-            notices.add("whoever reaches the ports for nodes at "
+            notices.add("any client that reaches the ports for nodes at "
                     + config.cluster().internalHost()
                     + " needs no rights, as tls.mode is off: let only nodes reach them");
         }

@@ -74,7 +74,7 @@ final class ScramServer implements Authenticator.ScramExchange {
         var user = parts.group(4).replace("=2C", ",").replace("=3D", "=");
         var other = parts.group(2);
         if (other != null && !other.equals(parts.group(4))) {
-            throw new LoginRefused("nobody logs in on behalf of another user");
+            throw new LoginRefused("logging in on behalf of another user is not supported");
         }
         var random = new byte[NONCE_BYTES];
         RANDOM.nextBytes(random);
@@ -123,7 +123,7 @@ final class ScramServer implements Authenticator.ScramExchange {
     }
 
     private static LoginRefused malformed() {
-        return new LoginRefused("this is no SCRAM exchange as RFC 5802 has it");
+        return new LoginRefused("this is not a valid SCRAM exchange (RFC 5802)");
     }
 
     @Override

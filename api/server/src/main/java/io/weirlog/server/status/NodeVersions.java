@@ -88,7 +88,7 @@ public final class NodeVersions {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 return Optional.of(FIRST);
             }
-            LOG.debug("node {} does not tell its version", node, e);
+            LOG.debug("node {} does not report its version", node, e);
             return Optional.empty();
         } catch (IllegalStateException e) {
             LOG.debug("this node stops", e);

@@ -45,7 +45,7 @@ final class CertificateReloader implements AutoCloseable {
 
     private Counter reloads(String result) {
         var counter = Counter.builder("weirlog.tls.reloads")
-                .description("Changes of the certificate files that were taken into use, or could not be")
+                .description("Reloads of the certificate files, successful or failed")
                 .tag("result", result)
                 .register(meters);
         own.add(counter);
@@ -54,7 +54,7 @@ final class CertificateReloader implements AutoCloseable {
 
     private void expiry(String certificate, Supplier<Stream<X509Certificate>> certificates) {
         own.add(Gauge.builder("weirlog.tls.certificate.expiry", () -> secondsLeft(certificates.get()))
-                .description("How long the certificate is still valid; of several the one that ends first")
+                .description("How long the certificate is still valid; of several, the first to expire")
                 .baseUnit("seconds")
                 .tag("certificate", certificate)
                 .register(meters));
@@ -81,20 +81,20 @@ final class CertificateReloader implements AutoCloseable {
                 }
                 case TlsKeys.Reload.Failed(var message) -> {
                     failed.increment();
-                    LOG.error("the TLS files have changed but cannot be used; the former stay in use: {}", message);
+                    LOG.error("the TLS files have changed but cannot be used; keeping the old ones: {}", message);
                 }
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("the TLS files could not be looked at; the former stay in use", e);
+            LOG.error("the TLS files could not be checked; keeping the old ones", e);
         }
     }
 
     private void tellDue() {
         var end = keys.current().own().orElseThrow().certificate().getNotAfter().toInstant();
         if (Duration.between(Instant.now(), end).compareTo(RENEWAL_DUE) < 0) {
-            LOG.warn("the node's TLS certificate ends at {}: replace the file before, it is read again by itself", end);
+            LOG.warn("the node's TLS certificate expires at {}: replace the file; no restart is needed", end);
         } else {
-            LOG.info("the node's TLS certificate ends at {}", end);
+            LOG.info("the node's TLS certificate expires at {}", end);
         }
     }
 

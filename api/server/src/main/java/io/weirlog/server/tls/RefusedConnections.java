@@ -37,7 +37,7 @@ final class RefusedConnections {
                 .increment();
         if (isNews(port + ' ' + peer + ' ' + reason, System.nanoTime())) {
             LOG.warn(
-                    "no connection with {} at the {} port: {}; more of the same from there is not told for {} s",
+                    "no connection with {} at the {} port: {}; repeats from that address are not logged for {} s",
                     peer,
                     port,
                     failure.message().replaceAll("\\p{Cntrl}", "?"),

@@ -168,7 +168,7 @@ public final class TransactionProblems {
         return Problems.problem(
                 Status.Code.CANCELLED,
                 ErrorReason.ERROR_REASON_UNSPECIFIED,
-                "this attempt was given up: the client has gone before the end");
+                "this attempt was abandoned: the client disconnected");
     }
 
     /// Older nodes of the cluster would not know what to do.

@@ -97,7 +97,7 @@ final class TransactionRecordCodec {
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedRecordException("a record of a transaction that cannot be read", e);
         } catch (InvariantViolation e) {
-            throw new MalformedRecordException("a record of a transaction that contradicts itself", e);
+            throw new MalformedRecordException("a record of a transaction that is inconsistent", e);
         }
     }
 
@@ -241,7 +241,7 @@ final class TransactionRecordCodec {
 
     private static TopicPartition partition(ByteString topicId, int number) throws MalformedRecordException {
         return Uuids.partition(topicId, number)
-                .orElseThrow(() -> new MalformedRecordException("a transaction in a partition that cannot be"));
+                .orElseThrow(() -> new MalformedRecordException("a transaction in an invalid partition"));
     }
 
     private static CommittedWriteRecord value(CommittedWrite write) {

@@ -125,8 +125,8 @@ class NodeConfigLoaderTest {
         assertEquals(
                 List.of(
                         "data.dirs: names /a/b/../c twice (flag -c)",
-                        "data.dirs: of /a/c and /a/c/d one lies in the other (flag -c)",
-                        "data.dirs: of /a/c and /a/c/d one lies in the other (flag -c)"),
+                        "data.dirs: of /a/c and /a/c/d one is in the other (flag -c)",
+                        "data.dirs: of /a/c and /a/c/d one is in the other (flag -c)"),
                 problems(sources(List.of(new Flag("data.dirs", "/a/c, /a/b/../c, /a/c/d", "-c")))));
     }
 
@@ -135,7 +135,7 @@ class NodeConfigLoaderTest {
     void aListAsInYamlIsNoneElsewhere() {
         var sources = new ConfigSources(Optional.empty(), Map.of("WEIRLOG_DATA_DIRS", "[/a, /b]"), List.of(), Map.of());
         assertEquals(
-                List.of("data.dirs: '[/a, /b]' is not a list of paths of folders, such as /disk1/weirlog,/disk2/weirlog"
+                List.of("data.dirs: '[/a, /b]' is not a list of directories, such as /disk1/weirlog,/disk2/weirlog"
                         + " (environment WEIRLOG_DATA_DIRS)"),
                 problems(sources));
     }
@@ -250,7 +250,7 @@ class NodeConfigLoaderTest {
         kafka.port, 7180, 'kafka.port: 7180 is http.port too (flag -c)'
         http.port, 7173, 'http.port: 7173 is raft.port too (flag -c)'
         raft.port, 7172, 'raft.port: 7172 is internal.port too (flag -c)'
-        request.memory.bytes, 1MiB, 'request.memory.bytes: must not be less than max.request.bytes, or the largest request could never be taken (flag -c)'
+        request.memory.bytes, 1MiB, 'request.memory.bytes: must not be less than max.request.bytes, or the largest request could never be accepted (flag -c)'
         """)
     void keysMustNotContradictEachOther(String key, String value, String problem) {
         assertEquals(List.of(problem), problems(sources(List.of(new Flag(key, value, "-c")))));
@@ -262,9 +262,9 @@ class NodeConfigLoaderTest {
         assertEquals(
                 List.of(
                         "tls.certificate: is missing, but tls.mode is on: give the path of a PEM file (weirlog tls init"
-                                + " makes such) (default)",
-                        "tls.ca: is missing, but tls.mode is on: give the path of a PEM file (weirlog tls init makes"
-                                + " such) (default)"),
+                                + " creates one) (default)",
+                        "tls.ca: is missing, but tls.mode is on: give the path of a PEM file (weirlog tls init creates"
+                                + " one) (default)"),
                 problems(sources(List.of(on, new Flag("tls.key", "k", "-c")))));
         var files = List.of("tls.certificate", "tls.key", "tls.ca").stream().map(key -> new Flag(key, "f", "-c"));
         var plain = Stream.concat(files, Stream.of(on, new Flag("http.records.enable", "true", "-c")));

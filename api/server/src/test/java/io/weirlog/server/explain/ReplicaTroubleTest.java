@@ -42,9 +42,9 @@ class ReplicaTroubleTest {
     @Test
     void aFullDiskIsNotABrokenOne() {
         scene.becomes(Optional.of(ONE), ONE, TWO)
-                .says(THREE, out(End.ROOM, "its disk is full: it goes on once there is room"));
+                .says(THREE, out(End.ROOM, "its disk is full: it resumes once there is room"));
         var told = found().getFirst();
-        assertEquals("its disk is full: it goes on once there is room", told.cause());
+        assertEquals("its disk is full: it resumes once there is room", told.cause());
         assertEquals("Free disk space. Replication then resumes automatically.", told.remedy());
     }
 

@@ -116,16 +116,16 @@ class JwtAuthenticatorTest {
         refused(
                 "expired",
                 signed(claims -> claims.setExpirationTime(NumericDate.fromSeconds(NOW.getEpochSecond() - 31))));
-        refused("when it expires", signed(claims -> claims.unsetClaim("exp")));
+        refused("no expiry time", signed(claims -> claims.unsetClaim("exp")));
         refused("auth.oidc.audience", signed(claims -> claims.setAudience("somebody")));
-        refused("for whom", signed(claims -> claims.unsetClaim("aud")));
+        refused("no audience", signed(claims -> claims.unsetClaim("aud")));
         refused("auth.oidc.issuer", signed(claims -> claims.setIssuer("https://other")));
         refused("names no user", signed(claims -> claims.unsetClaim("preferred_username")));
         refused("names no user", signed(claims -> claims.setClaim("preferred_username", 7)));
         refused("names no user", signed(claims -> claims.setClaim("preferred_username", "a\nb")));
-        refused("nobody whom", "a.b.c");
-        refused("nobody whom", "eyJhbGciOjF9.e30.AAAA"); // {"alg":1}
-        refused("nobody whom", signed(_ -> {}).replaceFirst("\\.[^.]*$", ".AAAA"));
+        refused("trusted key", "a.b.c");
+        refused("trusted key", "eyJhbGciOjF9.e30.AAAA"); // {"alg":1}
+        refused("trusted key", signed(_ -> {}).replaceFirst("\\.[^.]*$", ".AAAA"));
     }
 
     @Test
@@ -134,9 +134,9 @@ class JwtAuthenticatorTest {
         token.setPayload(claims().toJson());
         token.setKey(new HmacKey(Files.readAllBytes(keys())));
         token.setAlgorithmHeaderValue(AlgorithmIdentifiers.HMAC_SHA256);
-        refused("nobody whom", token.getCompactSerialization());
+        refused("trusted key", token.getCompactSerialization());
         refused(
-                "nobody whom",
+                "trusted key",
                 signed(_ -> {}).replaceFirst("^[^.]*", "eyJhbGciOiJub25lIn0").replaceFirst("[^.]*$", ""));
     }
 
@@ -145,12 +145,12 @@ class JwtAuthenticatorTest {
         var old = signed(_ -> {});
         authenticator.check(old, old);
         key = newKey("second");
-        refused("nobody whom", signed(_ -> {}));
+        refused("trusted key", signed(_ -> {}));
         Files.writeString(keys(), new JsonWebKeySet(key).toJson());
         Files.setLastModifiedTime(keys(), FileTime.from(NOW));
         var token = signed(_ -> {});
         assertEquals("ann", authenticator.check(token, token).user().name());
-        refused("nobody whom", old + " ");
+        refused("trusted key", old + " ");
     }
 
     @Test

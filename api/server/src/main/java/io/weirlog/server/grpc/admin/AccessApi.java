@@ -193,8 +193,7 @@ public final class AccessApi {
             throw new ProblemException(Problems.problem(
                     Status.Code.FAILED_PRECONDITION,
                     ErrorReason.ERROR_REASON_WOULD_LOCK_OUT,
-                    "you could not change rules any more, nor take this back: if that is meant, ask again"
-                            + " with `force`"));
+                    "this would permanently remove your right to change rules: to confirm, repeat" + " with `force`"));
         }
         return propose(
                 request.getRequestId(),

@@ -126,7 +126,7 @@ final class AccessLists {
         try {
             return Optional.of(key.apply(parser.parseFrom(Base64.getUrlDecoder().decode(pageToken))));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            throw ProblemException.invalid("`page_token` is not the one of the page before");
+            throw ProblemException.invalid("`page_token` does not come from the previous page");
         }
     }
 
@@ -140,7 +140,7 @@ final class AccessLists {
             throw new IllegalArgumentException(problem);
         });
         if (operation == Operation.ALL) {
-            throw new IllegalArgumentException("`operation` is one of those that ALL stands for");
+            throw new IllegalArgumentException("`operation` must be a single operation");
         }
         return image.access()
                 .decisions()

@@ -204,7 +204,7 @@ public final class AdminApi {
         }
         var requestId = MetadataRequests.id(request.getRequestId());
         if (request.hasTopicId() && request.getTopicId().isEmpty()) {
-            throw ProblemException.invalid("`topic_id` is empty: give the topic's own, or leave it out");
+            throw ProblemException.invalid("`topic_id` is empty: give the topic's id, or omit the field");
         }
         var command = request.hasTopicId()
                 ? new MetadataCommand.DeleteTopic(

@@ -80,7 +80,7 @@ public final class ExplainApi {
             case BROKER_ID -> broker(request.getBrokerId());
             case TRANSACTIONAL_ID -> transaction(request.getTransactionalId());
             case USER -> CompletableFuture.completedFuture(user(request.getUser()));
-            case SUBJECT_NOT_SET -> throw ProblemException.invalid("say what is to be explained");
+            case SUBJECT_NOT_SET -> throw ProblemException.invalid("the request names nothing to explain");
         };
         return explanation.thenApply(found -> ExplainTranslation.message(found, index));
     }

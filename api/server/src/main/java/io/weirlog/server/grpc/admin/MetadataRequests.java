@@ -45,7 +45,7 @@ final class MetadataRequests {
                             if (!reply.isInstance(accepted(given, topic))) {
                                 // At the first feature level the machine does not tell requests apart.
                                 throw ProblemException.invalid(
-                                        "another request was made under this `request_id`: draw a new one for each request");
+                                        "another request was made under this `request_id`: use a new one for each request");
                             }
                             return answered(answer, reply.cast(given));
                         },

@@ -125,7 +125,7 @@ final class TopicChanges {
             case ELECTION_KIND_UNSPECIFIED, ELECTION_KIND_PREFERRED ->
                 elect(new MetadataCommand.ElectLeaders(requestId, ElectionKind.PREFERRED, partitions));
             case ELECTION_KIND_UNCLEAN -> electUnclean(requestId, partitions);
-            case UNRECOGNIZED -> throw ProblemException.invalid("`kind` is one that this version does not know");
+            case UNRECOGNIZED -> throw ProblemException.invalid("`kind` is unknown to this version");
         };
     }
 

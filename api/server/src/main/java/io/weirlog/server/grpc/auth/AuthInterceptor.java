@@ -69,7 +69,7 @@ final class AuthInterceptor implements ServerInterceptor {
         var method = call.getMethodDescriptor().getFullMethodName();
         var rpc = RpcTable.row(call.getMethodDescriptor()).orElse(null);
         if (rpc == null) {
-            return ServiceBuilder.refuse(call, ServerProblems.internal("nobody has said what " + method + " takes"));
+            return ServiceBuilder.refuse(call, ServerProblems.internal("no permissions are defined for " + method));
         }
         if (rpc.kind() == Rpc.Kind.OPEN) {
             return next.startCall(call, headers);
@@ -118,7 +118,7 @@ final class AuthInterceptor implements ServerInterceptor {
 
     private static void checkPrivacy(Credentials shown, boolean isPrivate) throws LoginRefused {
         if (shown instanceof Credentials.Basic && !isPrivate) {
-            throw new LoginRefused("a password is taken over TLS only: use a token, or AccessService.Login");
+            throw new LoginRefused("passwords are accepted only over TLS: use a token, or AccessService.Login");
         }
     }
 

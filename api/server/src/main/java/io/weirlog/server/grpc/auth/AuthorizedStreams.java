@@ -66,7 +66,7 @@ final class AuthorizedStreams implements AutoCloseable {
                 open.seen = Optional.of(image);
             });
         } catch (RuntimeException e) {
-            LOG.error("the rights of open streams could not be looked at: next time", e);
+            LOG.error("could not reauthorize open streams; will retry", e);
         }
     }
 

@@ -264,7 +264,7 @@ final class ConsumeLink {
     private void assigned(Assigned message) {
         var readings = expected.poll();
         if (readings == null || readings.size() != message.getPartitionsCount()) {
-            stop("it answers something else than it was asked for");
+            stop("it sent an unexpected response");
             return;
         }
         for (int i = 0; i < readings.size(); i++) {

@@ -71,7 +71,7 @@ final class GroupCommits {
             sent.add(position);
         }
         if (sent.isEmpty()) {
-            tell(commit, refused, refused.isEmpty() ? ServerProblems.invalidRequest("a commit of nothing") : null);
+            tell(commit, refused, refused.isEmpty() ? ServerProblems.invalidRequest("the commit is empty") : null);
             return;
         }
         var answer = lane.commit(request.build());
@@ -104,8 +104,7 @@ final class GroupCommits {
                         Status.Code.ABORTED,
                         ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED,
                         "the partition of assignment " + assignment
-                                + " is not the member's any more: whoever owns it now reads from the last commit that"
-                                + " was made")
+                                + " is not the member's any more: its new owner reads from the last successful commit")
                 : ServerProblems.invalidRequest(
                         "the stream has no assignment " + assignment + ": its position was not committed");
     }

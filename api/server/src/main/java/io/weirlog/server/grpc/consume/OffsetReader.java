@@ -60,7 +60,7 @@ final class OffsetReader {
         var listed = ListedOffset.newBuilder();
         if (!asked.hasPosition() && (!asked.hasEndOfLeaderEpoch() || asked.getEndOfLeaderEpoch() < 0)) {
             return CompletableFuture.completedFuture(
-                    listed.setProblem(ServerProblems.invalidRequest("the query asks for nothing that can be")));
+                    listed.setProblem(ServerProblems.invalidRequest("the offset query is invalid")));
         }
         var query = asked.hasPosition()
                 ? positionQuery(id, asked)

@@ -207,7 +207,7 @@ final class RelayedFetch {
 
     private List<FetchedEntry> failed(BrokerId broker, List<Integer> indexes, @Nullable Throwable failure) {
         var problem = Relay.problem(
-                broker, failure == null ? new IllegalStateException("it answered something else") : failure);
+                broker, failure == null ? new IllegalStateException("it sent an unexpected response") : failure);
         return indexes.stream().map(index -> failed(index, problem)).toList();
     }
 

@@ -202,7 +202,7 @@ public final class CoordinatorCalls<Q, R> {
                     answer.complete(response);
                 } else if (failure instanceof TimeoutException) {
                     // It may wait for replicas that are gone, for as long as they are.
-                    unanswered(ServerProblems.leaderSilent(topics.self(), "nothing came in time"));
+                    unanswered(ServerProblems.leaderSilent(topics.self(), "the request timed out"));
                 } else {
                     unanswered(Relay.problem(new BrokerId(leader.get().getBrokerId()), failure));
                 }
@@ -257,8 +257,8 @@ public final class CoordinatorCalls<Q, R> {
                     Problems.problem(
                             Status.Code.UNAVAILABLE,
                             ErrorReason.ERROR_REASON_NOT_COORDINATOR,
-                            kind.subject().many() + " cannot be kept yet: the topic "
-                                    + kind.topic().name() + " cannot be made: " + message),
+                            kind.subject().many() + " cannot be stored yet: the topic "
+                                    + kind.topic().name() + " cannot be created: " + message),
                     BACKOFF_MILLIS);
         }
     }

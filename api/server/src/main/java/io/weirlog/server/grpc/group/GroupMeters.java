@@ -95,7 +95,7 @@ public final class GroupMeters implements AutoCloseable {
         this.records =
                 new DynamicGauge("weirlog.group.lag.records", "Records that the group has not committed", registry);
         this.seconds = new DynamicGauge(
-                "weirlog.group.lag.seconds", "How long the first record not committed has been there", registry);
+                "weirlog.group.lag.seconds", "Age of the oldest record that the group has not committed", registry);
         this.members = new DynamicGauge("weirlog.group.members", "Members of the group", registry);
         var millis = interval.toMillis();
         this.timer = timers.scheduleWithFixedDelay(
@@ -111,7 +111,7 @@ public final class GroupMeters implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
-            LOG.debug("the lag of groups was not found", e);
+            LOG.debug("could not measure the lag of groups", e);
         } finally {
             busy.set(false);
         }
@@ -131,7 +131,7 @@ public final class GroupMeters implements AutoCloseable {
                 add(described(group), rows);
             } catch (ExecutionException | TimeoutException e) {
                 // It has another coordinator by now, or none: the rest are told without it.
-                LOG.debug("the lag of group {} was not found", group.getGroupId(), e);
+                LOG.debug("could not measure the lag of group {}", group.getGroupId(), e);
             }
         }
         tell(groups, rows);

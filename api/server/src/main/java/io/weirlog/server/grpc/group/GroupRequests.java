@@ -56,7 +56,7 @@ public final class GroupRequests {
         if (request.getMemberEpoch() == 0) {
             return request.hasSubscription()
                     ? read(new GroupRequest.Join(group, member, metadata(request.getSubscription(), instance)))
-                    : wrong("who joins (`member_epoch` 0) must say with `subscription` what it wants to read");
+                    : wrong("a joining member (`member_epoch` 0) must set `subscription`");
         }
         var metadata = request.hasSubscription()
                 ? Optional.of(metadata(request.getSubscription(), instance))

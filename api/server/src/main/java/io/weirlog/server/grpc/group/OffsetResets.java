@@ -89,7 +89,7 @@ public final class OffsetResets {
             var number = reset.hasPartition() ? OptionalInt.of(reset.getPartition()) : OptionalInt.empty();
             if (reset.getToCase() == OffsetReset.ToCase.TO_NOT_SET) {
                 return Optional.of(ServerProblems.invalidRequest(
-                        "a reset of '" + reset.getTopic() + "' says neither `position` nor `age` nor `shift_by`"));
+                        "a reset of '" + reset.getTopic() + "' sets neither `position` nor `age` nor `shift_by`"));
             }
             switch (topics.find(reset.getTopic(), reset.getTopicId(), number)) {
                 case TopicLookup.Found.Nothing(var problem) -> {

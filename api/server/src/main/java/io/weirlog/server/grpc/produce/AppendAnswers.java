@@ -190,7 +190,7 @@ public final class AppendAnswers {
                         Status.Code.ABORTED,
                         ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET,
                         "the log ends at offset " + logEnd + ", not at the expected " + expected
-                                + ": somebody else has appended",
+                                + ": another writer has appended",
                         Map.of("expected", expected.toString(), "log_end_offset", logEnd.toString()));
             case AppendRefusal.Importing() -> ServerProblems.importing(topic);
             case AppendRefusal.NotImporting() -> ServerProblems.notImporting(topic);
@@ -206,7 +206,7 @@ public final class AppendAnswers {
                 Problems.problem(
                         Status.Code.DEADLINE_EXCEEDED,
                         ErrorReason.ERROR_REASON_TIMED_OUT,
-                        "the deadline passed before the append had its turn: it was not appended");
+                        "the deadline passed while the append was queued: it was not appended");
             case AppendRefusal.StorageFailed(var message) -> ServerProblems.storageFailed(message);
             case AppendRefusal.ShuttingDown() -> ServerProblems.shuttingDown();
         };

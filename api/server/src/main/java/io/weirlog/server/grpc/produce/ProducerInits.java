@@ -48,7 +48,7 @@ final class ProducerInits {
                     "`producer_id` and `producer_epoch` belong together: give both for the next epoch of an id, or"
                             + " neither for a new id");
         } else if (id < 0 || id >= MetadataLimits.PRODUCER_IDS_END) {
-            throw ProblemException.invalid("`producer_id` " + id + " is none that InitProducer has given");
+            throw ProblemException.invalid("`producer_id` " + id + " was not issued by InitProducer");
         } else if (epoch < 0 || epoch > Short.MAX_VALUE) {
             throw ProblemException.invalid("`producer_epoch` must be between 0 and " + Short.MAX_VALUE);
         }
@@ -65,6 +65,6 @@ final class ProducerInits {
         return ServerProblems.retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                "there is no producer id to be had right now (" + why + "): try again"));
+                "no producer id is available right now (" + why + "): try again"));
     }
 }

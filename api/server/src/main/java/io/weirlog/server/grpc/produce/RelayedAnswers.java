@@ -55,7 +55,7 @@ final class RelayedAnswers {
                 Problems.problem(
                         Status.Code.DEADLINE_EXCEEDED,
                         ErrorReason.ERROR_REASON_TIMED_OUT,
-                        "broker " + leader + ", to which the append was passed on, did not answer in time"));
+                        "broker " + leader + ", to which the append was forwarded, did not answer in time"));
     }
 
     private LeaderAnswer withLeader(TopicPartition id, AppendResult result) {

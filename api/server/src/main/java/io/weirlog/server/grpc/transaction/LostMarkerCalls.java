@@ -91,7 +91,7 @@ final class LostMarkerCalls implements LostMarkers.Calls {
     CompletableFuture<FindOpenTransactionResponse> findHere(FindOpenTransactionRequest request) {
         var partition = TransactionMessages.partition(request.getPartition());
         if (partition.isEmpty()) {
-            return ProblemException.failed(ServerProblems.invalidRequest("a partition that cannot be"));
+            return ProblemException.failed(ServerProblems.invalidRequest("an invalid partition"));
         }
         return producers(partition.get())
                 .completeOnTimeout(Optional.empty(), WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
@@ -127,7 +127,7 @@ final class LostMarkerCalls implements LostMarkers.Calls {
         var producer = TransactionMessages.producer(request.getProducer());
         var partition = TransactionMessages.partition(request.getPartition());
         if (coordinator.isEmpty() || producer.isEmpty() || partition.isEmpty()) {
-            return ProblemException.failed(ServerProblems.invalidRequest("a producer or a partition that cannot be"));
+            return ProblemException.failed(ServerProblems.invalidRequest("an invalid producer or partition"));
         }
         return coordinators
                 .ask(

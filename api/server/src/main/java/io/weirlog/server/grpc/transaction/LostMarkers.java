@@ -112,7 +112,7 @@ final class LostMarkers {
             }
             if (open.getProducerEpoch() < 0 || open.getProducerEpoch() > Producer.EPOCH_MAX) {
                 return ProblemException.failed(
-                        ServerProblems.internal("the transaction has an epoch that no coordinator gives"));
+                        ServerProblems.internal("the transaction has an epoch that no coordinator issues"));
             }
             var producer = new Producer(producerId, (short) open.getProducerEpoch());
             var marker = new TransactionMarker(

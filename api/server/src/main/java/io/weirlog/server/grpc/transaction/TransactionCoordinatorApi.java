@@ -45,7 +45,7 @@ record TransactionCoordinatorApi(
 
     private CompletableFuture<WriteMarkersResponse> writeMarkers(WriteMarkersRequest request) {
         var read = RelayedMarkers.read(request)
-                .orElseThrow(() -> ProblemException.invalid("too many transaction markers, or one that cannot be"));
+                .orElseThrow(() -> ProblemException.invalid("too many transaction markers, or an invalid one"));
         var waitMillis = Math.clamp(request.getWaitMillisMax(), 0, RelayedMarkers.WAIT_MILLIS_MAX);
         return markers.write(read, waitMillis).thenApply(TransactionCoordinatorApi::response);
     }

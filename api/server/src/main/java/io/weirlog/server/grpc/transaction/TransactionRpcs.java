@@ -192,7 +192,7 @@ final class TransactionRpcs {
     private static Read<TransactionRequest> end(EndTransactionRequest request) {
         var producer = TransactionMessages.producer(request.getProducerId(), request.getProducerEpoch());
         if (producer.isEmpty()) {
-            return wrong("`producer_id` or `producer_epoch` is none that InitTransactions has given");
+            return wrong("`producer_id` or `producer_epoch` was not issued by InitTransactions");
         }
         var id = new TransactionalId(request.getTransactionalId());
         return switch (request.getOutcome()) {
@@ -211,7 +211,7 @@ final class TransactionRpcs {
         var producer = TransactionMessages.producer(request.getProducer());
         var partitions = TransactionMessages.partitions(request.getPartitionsList());
         return producer.isEmpty() || partitions.isEmpty()
-                ? wrong("a producer or a partition that cannot be")
+                ? wrong("an invalid producer or partition")
                 : new Read.Request<>(new TransactionRequest.Confirm(
                         new TransactionalId(request.getTransactionalId()),
                         producer.get(),
@@ -232,7 +232,7 @@ final class TransactionRpcs {
         var id = Uuids.uuid(request.getRequestId());
         var partitions = TransactionMessages.partitions(request.getPartitionsList());
         if (id.isEmpty() || partitions.isEmpty()) {
-            return wrong("a request id or a partition that cannot be");
+            return wrong("an invalid request id or partition");
         }
         var write = new WriteKey(id.get(), request.getContentHash());
         return new Read.Request<>(
@@ -271,7 +271,7 @@ final class TransactionRpcs {
         var producer = TransactionMessages.producer(request.getProducer());
         var id = Uuids.uuid(request.getRequestId());
         return producer.isEmpty() || id.isEmpty()
-                ? wrong("a producer or a request id that cannot be")
+                ? wrong("an invalid producer or request id")
                 : new Read.Request<>(new TransactionRequest.CommitWrite(
                         new TransactionalId(request.getTransactionalId()),
                         producer.get(),

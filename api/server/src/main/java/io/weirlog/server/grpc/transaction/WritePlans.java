@@ -79,14 +79,14 @@ final class WritePlans {
         var timeoutMillis = TransactionRpcs.millis(request.getTimeout());
         String message = null;
         if (Uuids.uuid(request.getRequestId()).isEmpty()) {
-            message = "`request_id` must have 16 bytes, other ones for each request: a random UUID, for instance";
+            message = "`request_id` must have 16 bytes, unique to each request: a random UUID, for instance";
         } else if (request.getRecordsCount() == 0) {
             message = "`records` is empty: offsets alone are stored by GroupsService.CommitOffsets";
         } else if (request.getRecordsList().stream().anyMatch(records -> records.getRecordsCount() == 0)) {
             message = "an entry of `records` has no records";
         } else if (request.getRecordsList().stream()
                 .anyMatch(records -> records.getCompression() == Compression.UNRECOGNIZED)) {
-            message = "`compression` is one that this version does not know";
+            message = "`compression` is unknown to this version";
         } else if (request.hasOffsets() && request.getOffsets().getOffsetsCount() == 0) {
             message = "`offsets` names a group, and no offsets";
         } else if (request.hasTimeout() && (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX)) {

@@ -43,7 +43,7 @@ public final class BrokerDirectories implements AutoCloseable {
             return folders;
         } catch (IOException e) {
             folders.close();
-            throw new NodeStartException("cannot tell which data directories the node had: " + e, e);
+            throw new NodeStartException("cannot determine which data directories the node had: " + e, e);
         } catch (NodeStartException e) {
             folders.close();
             throw e;
@@ -60,7 +60,7 @@ public final class BrokerDirectories implements AutoCloseable {
         try (var content = Files.list(partitions)) {
             if (content.findAny().isPresent()) {
                 throw new NodeStartException(partitions + " holds partitions, but " + home
-                        + " is not in data.dirs: add it, or move the folder 'partitions' to one that is");
+                        + " is not in data.dirs: add it, or move the directory 'partitions' to one that is");
             }
         } catch (IOException e) {
             throw new NodeStartException("cannot read " + partitions + ": " + e, e);
@@ -76,14 +76,14 @@ public final class BrokerDirectories implements AutoCloseable {
         try {
             var missing = known.missing(root);
             if (missing.isPresent()) {
-                LOG.error("the data directory {} stays out of service: {}", root, missing.get());
+                LOG.error("the data directory {} stays offline: {}", root, missing.get());
                 directories.add(new DataDirectory(partitions, missing));
                 return;
             }
             opened.add(BrokerDirectory.open(root, owner));
             directories.add(DataDirectory.of(partitions));
         } catch (IOException e) {
-            LOG.error("the data directory {} cannot be used: its partitions stay out of service", root, e);
+            LOG.error("the data directory {} cannot be used: its partitions stay offline", root, e);
             directories.add(new DataDirectory(partitions, Optional.of(e.toString())));
         }
     }
@@ -94,7 +94,7 @@ public final class BrokerDirectories implements AutoCloseable {
             var other = known.putIfAbsent(folder.id(), folder.root());
             if (other != null) {
                 throw new NodeStartException("the data directories " + other + " and " + folder.root()
-                        + " have the same directory.id: one of them is a copy, which must go");
+                        + " have the same directory.id: one of them is a copy; remove it");
             }
         }
     }

@@ -76,8 +76,8 @@ public final class BrokerDirectory implements AutoCloseable {
         }
         var properties = DirectoryFiles.properties(file);
         check(root, properties, "format.version", FORMAT_VERSION, "use the program version that wrote it");
-        check(root, properties, "cluster.id", owner.clusterId(), "mend data.dirs or cluster.id");
-        check(root, properties, "node.id", owner.nodeId().toString(), "mend data.dirs or node.id");
+        check(root, properties, "cluster.id", owner.clusterId(), "correct data.dirs or cluster.id");
+        check(root, properties, "node.id", owner.nodeId().toString(), "correct data.dirs or node.id");
         return directoryId(root, properties.getProperty("directory.id"));
     }
 
@@ -96,7 +96,7 @@ public final class BrokerDirectory implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new NodeStartException(
                     "data directory " + root + " has the directory.id '" + text + "' in " + PROPERTIES
-                            + ", which is none: the file is damaged",
+                            + ", which is invalid: the file is damaged",
                     e);
         }
     }

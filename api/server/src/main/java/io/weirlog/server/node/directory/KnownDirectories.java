@@ -63,7 +63,7 @@ final class KnownDirectories {
             return Optional.empty();
         }
         return Optional.of("its disk is not mounted: it was below " + known.mountPoint() + " and had the directory.id "
-                + known.id() + ". Mount it, or delete its line in " + file + " to begin with an empty folder");
+                + known.id() + ". Mount it, or delete its line in " + file + " to begin with an empty directory");
     }
 
     /// Notes the folders that are in use, and forgets those that are not configured any more. A full disk must not
@@ -85,7 +85,7 @@ final class KnownDirectories {
         } catch (IOException e) {
             LOG.warn(
                     "{} is not up to date: a new data directory whose disk is not mounted at the next start will be"
-                            + " taken for an empty one",
+                            + " treated as empty",
                     file,
                     e);
         }

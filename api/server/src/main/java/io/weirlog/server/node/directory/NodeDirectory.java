@@ -43,8 +43,8 @@ public final class NodeDirectory implements AutoCloseable {
         var lock = openLock(root);
         try {
             if (!lock.tryAcquire()) {
-                throw new NodeStartException("data folder " + root
-                        + " is in use by another Weirlog process: stop it, or give another folder with --data-dir");
+                throw new NodeStartException("data directory " + root
+                        + " is in use by another Weirlog process: stop it, or give another with --data-dir");
             }
             var clusterId = identify(root, nodeId, wantedClusterId, makesCluster);
             Files.createDirectories(root.resolve("metadata"));
@@ -53,7 +53,7 @@ public final class NodeDirectory implements AutoCloseable {
             return new NodeDirectory(root, lock, clusterId);
         } catch (IOException e) {
             lock.close();
-            throw new NodeStartException("cannot use data folder " + root + ": " + e, e);
+            throw new NodeStartException("cannot use data directory " + root + ": " + e, e);
         } catch (NodeStartException e) {
             lock.close();
             throw e;
@@ -70,8 +70,8 @@ public final class NodeDirectory implements AutoCloseable {
             return new DirectoryLock(root.resolve("node.lock"));
         } catch (IOException e) {
             throw new NodeStartException(
-                    "data folder " + root + " is not writable (" + e + "): give another with --data-dir, or mend its"
-                            + " permissions",
+                    "data directory " + root + " is not writable (" + e
+                            + "): give another with --data-dir, or correct its" + " permissions",
                     e);
         }
     }
@@ -82,7 +82,7 @@ public final class NodeDirectory implements AutoCloseable {
         if (!Files.exists(file)) {
             if (wantedClusterId.isEmpty() && !makesCluster) {
                 throw new NodeStartException("the first start of a node of several needs cluster.id, the same on all of"
-                        + " them, such as " + UUID.randomUUID() + " (or mend data.dir: " + root + " is new)");
+                        + " them, such as " + UUID.randomUUID() + " (or correct data.dir: " + root + " is new)");
             }
             var clusterId = wantedClusterId.orElseGet(() -> UUID.randomUUID().toString());
             write(root, nodeId, clusterId);
@@ -91,18 +91,18 @@ public final class NodeDirectory implements AutoCloseable {
         var properties = DirectoryFiles.properties(file);
         var version = properties.getProperty("format.version", "");
         if (!version.equals(FORMAT_VERSION)) {
-            throw new NodeStartException("data folder " + root + " has format version '" + version
+            throw new NodeStartException("data directory " + root + " has format version '" + version
                     + "', this program knows " + FORMAT_VERSION + ": use the program version that wrote it");
         }
         var ownerId = properties.getProperty("node.id", "");
         if (!ownerId.equals(nodeId.toString())) {
-            throw new NodeStartException("data folder " + root + " belongs to node " + ownerId + ", this is node "
-                    + nodeId + ": set node.id to " + ownerId + ", or give another folder with --data-dir");
+            throw new NodeStartException("data directory " + root + " belongs to node " + ownerId + ", this is node "
+                    + nodeId + ": set node.id to " + ownerId + ", or give another with --data-dir");
         }
         var clusterId = properties.getProperty("cluster.id", "");
         if (wantedClusterId.isPresent() && !wantedClusterId.get().equals(clusterId)) {
-            throw new NodeStartException("data folder " + root + " belongs to cluster " + clusterId + ", not to "
-                    + wantedClusterId.get() + ": mend cluster.id, or give another folder with --data-dir");
+            throw new NodeStartException("data directory " + root + " belongs to cluster " + clusterId + ", not to "
+                    + wantedClusterId.get() + ": correct cluster.id, or give another with --data-dir");
         }
         return clusterId;
     }

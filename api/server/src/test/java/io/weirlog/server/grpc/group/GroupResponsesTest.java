@@ -58,7 +58,7 @@ class GroupResponsesTest {
         var described = GroupResponses.described(
                 ask(new GroupRequest.DescribeGroup(GROUP)).reply(), Leader.getDefaultInstance(), MetadataImage.EMPTY);
         assertEquals(GroupState.GROUP_STATE_RECONCILING, described.getState());
-        assertEquals("member app-1 joins; the leader has still to assign", described.getReason());
+        assertEquals("member app-1 joins; waiting for the leader's assignment", described.getReason());
         var member = described.getMembers(0);
         assertEquals("app-1", member.getMemberId());
         assertEquals("host-1", member.getInstanceId());
