@@ -25,6 +25,7 @@ final class LogRecovery {
     private final List<String> foreignFiles = new ArrayList<>();
     private final List<Long> transactionIndexes = new ArrayList<>();
     private final TransactionChecksums checksums;
+    private final List<Segment> opened = new ArrayList<>();
     private ProducerSnapshots snapshots;
 
     /// A log that is ready for use, and what it took.
@@ -79,12 +80,7 @@ final class LogRecovery {
         var names = storage.list(context.directory());
         var newLog = new NewLog(context);
         if (newLog.isToBeMade(names)) {
-            return new Recovered(
-                    newLog.make(names, hints.firstEpoch()),
-                    producers(new ProducerTable()),
-                    0,
-                    false,
-                    report(true, 0, 0, "", 0));
+            return empty(newLog.make(names, hints.firstEpoch()));
         }
         LogFileNames.TEXT_FILES.stream()
                 .filter(names::contains)
@@ -96,6 +92,11 @@ final class LogRecovery {
             return recover(bases);
         }
         return recover(withoutObsolete(bases, start.getAsLong())).startingAt(start.getAsLong());
+    }
+
+    /// Closes the files and maps of all segments, if no log has taken them. A failed opening may be repeated for ever.
+    void abandon() {
+        opened.forEach(Segment::release);
     }
 
     /// Removes segments that had to go already. Before anything else: a crash may have left gaps between them.
@@ -204,6 +205,11 @@ final class LogRecovery {
             view.active().release();
             throw e;
         }
+        return empty(view);
+    }
+
+    private Recovered empty(LogView view) {
+        opened.add(view.active());
         return new Recovered(view, producers(new ProducerTable()), 0, false, report(true, 0, 0, "", 0));
     }
 
@@ -222,6 +228,7 @@ final class LogRecovery {
         var segments = segmentsBefore(bases, bases.size() - 1);
         var parts = parts(segments, base);
         var active = Segment.activeAfterCleanEnd(context, base, (int) sizeBytes, marked.offset());
+        opened.add(active);
         segments.add(active);
         parts.add(new LogProducers.Part(active, (int) sizeBytes, marked.offset()));
         var view = view(segments, marked.offset(), (int) sizeBytes, epochs);
@@ -260,6 +267,7 @@ final class LogRecovery {
         ProducerTable table;
         try {
             scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers).recover(hints);
+            opened.addAll(scanned.segments());
             table = producers.finish();
         } finally {
             producers.close();
@@ -332,6 +340,7 @@ final class LogRecovery {
             var sizeBytes = storage.sizeBytes(context.segmentFile(base, LogFileNames.LOG));
             segments.add(Segment.completed(context, base, Math.toIntExact(sizeBytes), bases.get(i + 1)));
         }
+        opened.addAll(segments);
         return segments;
     }
 

@@ -83,9 +83,12 @@ public final class PartitionLog implements AutoCloseable {
             LogHints hints)
             throws IOException {
         var context = new LogContext(storage, directory, identity, config, later);
+        var recovery = new LogRecovery(context, hints);
+        var isTaken = false;
         try {
-            var recovered = new LogRecovery(context, hints).recover();
+            var recovered = recovery.recover();
             var log = new PartitionLog(context, recovered);
+            isTaken = true;
             if (recovered.logStartOffset().isPresent()) {
                 log.truncateFullyAndStartAt(
                         new Offset(recovered.logStartOffset().getAsLong()));
@@ -93,6 +96,10 @@ public final class PartitionLog implements AutoCloseable {
             return log;
         } catch (InternalError e) {
             throw new IOException("a mapped page of " + directory + " cannot be read or written", e);
+        } finally {
+            if (!isTaken) {
+                recovery.abandon();
+            }
         }
     }
 

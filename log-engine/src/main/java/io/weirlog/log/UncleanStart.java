@@ -16,6 +16,7 @@ final class UncleanStart {
     private final List<EpochHistory.Entry> epochs = new ArrayList<>();
     private final SegmentScan scan;
     private final List<Scanned> good = new ArrayList<>();
+    private final List<SegmentIndexes> created = new ArrayList<>();
     private long scannedBytes;
     private long cutBytes;
     private String cutReason = "";
@@ -52,9 +53,9 @@ final class UncleanStart {
 
     Result recover(LogHints hints) throws IOException {
         var finished = false;
+        var segments = new ArrayList<Segment>();
         try {
             scanAll(hints);
-            var segments = new ArrayList<Segment>();
             for (var i = 0; i < good.size(); i++) {
                 var scanned = good.get(i);
                 var segment = Segment.active(context, scanned.baseOffset(), scanned.indexes());
@@ -75,7 +76,8 @@ final class UncleanStart {
                     cutReason);
         } finally {
             if (!finished) {
-                good.forEach(scanned -> scanned.indexes().close());
+                segments.forEach(Segment::release);
+                created.forEach(SegmentIndexes::close);
             }
         }
     }
@@ -108,6 +110,7 @@ final class UncleanStart {
             var file = context.segmentFile(base, LogFileNames.LOG);
             scannedBytes += context.storage().sizeBytes(file);
             var indexes = SegmentIndexes.create(context, base);
+            created.add(indexes);
             var ends = i + 1 < bases.size()
                     ? new SegmentScan.Ends(bases.get(i + 1), List.of())
                     : new SegmentScan.Ends(Long.MAX_VALUE, List.of(syncedEnd, watermark));

@@ -41,6 +41,10 @@ public final class Faults {
         freeBytes = bytes;
     }
 
+    public int openFiles() {
+        return openFiles;
+    }
+
     /// From now on so many files more can be open at a time, and no other file or directory (EMFILE).
     public void limitOpenFiles(int more) {
         openFilesMax = openFiles + more;
