@@ -104,7 +104,7 @@ final class SegmentScan {
     }
 
     /// A base offset that damage has raised looks like a gap of compaction. But the batch then overlaps its successor,
-    /// or would have a known end without the gap.
+    /// or would have a known end only without the gap.
     private boolean hasMoved(ByteBuffer segment, int successorAt, RecordBatch batch, Ends ends) {
         var bytesLeft = segment.limit() - successorAt;
         if (bytesLeft >= BatchFormat.HEADER_BYTES) {
@@ -120,7 +120,9 @@ final class SegmentScan {
                 }
             }
         }
-        return batch.nextOffset() > ends.limit() || ends.ofBatches().contains(nextOffset + batch.lastOffsetDelta() + 1);
+        var known = ends.ofBatches();
+        return batch.nextOffset() > ends.limit()
+                || (!known.contains(batch.nextOffset()) && known.contains(nextOffset + batch.lastOffsetDelta() + 1));
     }
 
     private Optional<String> problemOf(RecordBatch batch, int bytesLeft, long segmentBase) {

@@ -154,6 +154,25 @@ class LogRepairTest {
         assertArrayEquals(before, disk.content(FIRST));
     }
 
+    @Test
+    void aLastBatchThatEndsAtTheSyncedOffsetMayFollowAGap() throws IOException {
+        var disk = FaultyStorage.ofOneThread(1);
+        written(disk).close();
+        CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+        // As fetched from a leader that has compacted the offsets 6 to 21, among which the saved watermark lies.
+        disk.flipBit(FIRST, (disk.content(FIRST).length / 4 * 3 + Long.BYTES - 1L) * Byte.SIZE + 4);
+        try (var synced = new SyncedOffsetFile(disk, CrashRun.DIRECTORY)) {
+            synced.lowerTo(24);
+        }
+
+        var compacted = LogConfig.builder().compacted(true).build();
+        var hints = new LogHints(Optional.empty(), new Offset(8), true);
+        try (var log = PartitionLog.open(
+                disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, DelayedTasks.AT_ONCE, hints)) {
+            assertEquals(new Offset(24), log.logEndOffset());
+        }
+    }
+
     enum Evidence {
         SYNCED_OFFSET,
         WATERMARK,
