@@ -73,7 +73,8 @@ final class PartitionReader {
                 throw corrupt(reading, e);
             }
             // The broker validates the first read after a seek, and repairs what it finds.
-            seek(reading, reading.position());
+            reading.readAgain();
+            tellPosition(reading);
         } catch (RuntimeException | Error e) {
             // The records added before must not be lost with it: they count as read.
             throw unreadable(current.reading(), e);

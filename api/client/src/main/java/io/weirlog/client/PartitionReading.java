@@ -230,9 +230,15 @@ final class PartitionReading {
         confirm();
         position = target;
         reached = false;
+        lastLeaderEpoch = OptionalInt.empty();
+        readAgain();
+    }
+
+    /// Asks for the position once more. It keeps its epoch and stays reached, so that a new leader is checked for a
+    /// truncation, and one that is behind does not reset it.
+    void readAgain() {
         moved = true;
         inStep = false;
-        lastLeaderEpoch = OptionalInt.empty();
         atEnd = false;
         unreadable = false;
         troubles = 0;

@@ -121,6 +121,17 @@ class PartitionReadingTest {
     }
 
     @Test
+    void readingDamageAgainKeepsWhatIsKnownOfThePosition() {
+        reading.returned(12, OptionalInt.of(4));
+        assertTrue(reading.unreadable());
+        reading.readAgain();
+        assertTrue(reading.isReached());
+        assertEquals(OptionalInt.of(4), reading.lastLeaderEpoch());
+        assertTrue(reading.accepts(batch(30, reading.takeSeek().orElseThrow().getSeekId())));
+        assertFalse(reading.unreadable(), "the second time is reported");
+    }
+
+    @Test
     void anotherStreamGoesOnAtThePosition() {
         reading.sought(12);
         assertTrue(reading.takeSeek().isPresent());
