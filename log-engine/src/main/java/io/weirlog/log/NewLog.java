@@ -86,7 +86,7 @@ final class NewLog {
     /// @param firstEpoch that of the leader that begins the log, if it is known (R4)
     LogView make(List<String> names, Optional<LeaderEpoch> firstEpoch) throws IOException {
         for (var name : names) {
-            if (LogFileNames.isOurs(name)) {
+            if (LogFileNames.isOurs(name) || LogFileNames.isCopy(name, names)) {
                 storage.delete(context.file(name));
             }
         }
@@ -118,10 +118,10 @@ final class NewLog {
         }
     }
 
-    /// Writes a text file under its first name, and its copy. Adds both to the files that have to be synced.
+    /// Writes a text file under its first name, and its copy. Adds the file to those that have to be synced.
     private void write(String name, String firstName, String content, List<String> files) throws IOException {
         SmallFiles.writeUnsynced(storage, context.file(firstName), content);
         SmallFiles.copyUnsynced(storage, context.file(name), content);
-        files.addAll(List.of(firstName, name + SmallFiles.TEMPORARY));
+        files.add(firstName);
     }
 }

@@ -187,7 +187,7 @@ final class RepairPatch implements AutoCloseable {
                     && batch.nextOffset() <= end
                     && batch.leaderEpoch() == request.epoch().value();
             // This log has never had a batch that overlaps its own. Records of another epoch are never left out: the
-            // checkpoint of epochs has no checksum, and may be what is damaged.
+            // checkpoint of epochs may be damaged together with its copy.
             var mayBeLeftOut = batch.recordCount() == 0
                     || (hasGaps && batch.leaderEpoch() == request.epoch().value());
             if (batch.nextOffset() <= from || (!hasGaps && batch.baseOffset() > reached) || !(fits || mayBeLeftOut)) {

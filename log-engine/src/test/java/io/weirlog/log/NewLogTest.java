@@ -83,7 +83,7 @@ class NewLogTest {
         var disk = newDisk();
         var before = disk.faults().calls(Operation.SYNC_DIRECTORY);
         open(disk);
-        assertEquals(5, disk.faults().calls(Operation.SYNC), "the bytes of three files and two copies");
+        assertEquals(3, disk.faults().calls(Operation.SYNC), "the bytes of three files");
         assertEquals(
                 before + 3,
                 disk.faults().calls(Operation.SYNC_DIRECTORY),

@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,10 +9,12 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.log.fault.Operation;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +76,7 @@ class SmallFileFlipTest {
         var disk = CrashRun.newDisk(1);
         var states = new ArrayList<FaultyStorage>();
         try (var _ = written(disk)) {
-            states.add(disk.recoverAs(LossMode.ALL_LOST, 0));
+            states.add(disk.recoverAs(LossMode.ALL_KEPT, 0));
         }
         states.add(disk);
         assertTrue(disk.list(CrashRun.DIRECTORY).containsAll(LogFileNames.TEXT_FILES));
@@ -108,7 +111,41 @@ class SmallFileFlipTest {
             var sound = disk.content(file);
             disk.flipBit(file, 2 * Byte.SIZE);
             CrashRun.open(disk, CONFIG).close();
-            assertArrayEquals(sound, disk.recoverAs(LossMode.ALL_LOST, 0).content(file));
+            var left = disk.recoverAs(file.equals(start) ? LossMode.ALL_LOST : LossMode.ALL_KEPT, 0);
+            assertArrayEquals(sound, left.content(file));
+        }
+    }
+
+    @Test
+    void aCrashLetsNoOutdatedCopyWin() throws IOException {
+        var disk = CrashRun.newDisk(1);
+        var file = CrashRun.DIRECTORY.resolveSibling("checkpoint");
+        disk.createDirectories(SmallFiles.directoryOf(file));
+        disk.syncDirectory(Path.of("/"));
+        SmallFiles.replace(disk, file, "0\n");
+        for (var value = 1; value < 5; value++) {
+            var allowed = List.of(value - 1 + "", value + "");
+            if (value % 2 == 0) {
+                try (var copy = disk.openForWrite(SmallFiles.temporary(file))) {
+                    copy.syncData(); // As the kernel does after a while.
+                }
+            }
+            var syncs = disk.faults().calls(Operation.SYNC);
+            disk.faults().onBoundary(_ -> assertAfterCrash(disk, file, allowed));
+            SmallFiles.replace(disk, file, value + "\n");
+            disk.faults().onBoundary(_ -> {});
+            assertAfterCrash(disk, file, List.of(allowed.getLast()));
+            assertEquals(syncs + 1, disk.faults().calls(Operation.SYNC), "the copy costs no sync");
+        }
+    }
+
+    private static void assertAfterCrash(FaultyStorage disk, Path file, List<String> allowed) {
+        for (var mode : LossMode.values()) {
+            for (var seed = 0; seed < 8; seed++) {
+                var left = disk.recoverAs(mode, seed);
+                var lines = assertDoesNotThrow(() -> SmallFiles.readLines(left, file));
+                assertTrue(allowed.contains(String.join("", lines.orElseThrow())), mode + " left " + lines);
+            }
         }
     }
 

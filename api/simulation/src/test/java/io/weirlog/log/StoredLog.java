@@ -51,6 +51,13 @@ public record StoredLog(FaultyStorage disk, Path directory) {
                         + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n");
     }
 
+    /// Makes the copy of a text file durable, as the kernel does within seconds.
+    public static void writeBackCopy(FaultyStorage disk, Path either) throws IOException {
+        try (var copy = disk.openForWrite(SmallFiles.temporary(original(either)))) {
+            copy.syncData();
+        }
+    }
+
     /// Whether this is a `synced-offset` of which one slot is damaged.
     public static boolean hasLostSlot(FaultyStorage disk, Path file) throws IOException {
         if (!file.endsWith(LogFileNames.SYNCED_OFFSET)) {

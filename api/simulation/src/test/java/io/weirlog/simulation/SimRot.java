@@ -133,6 +133,9 @@ final class SimRot {
                 : StoredLog.hasLostSlot(node.disk(), file)) {
             return false;
         }
+        if (StoredLog.isText(file)) {
+            StoredLog.writeBackCopy(node.disk(), file);
+        }
         var sizeBytes = node.disk().sizeBytes(file);
         if (sizeBytes > 0) {
             flip(node, file, random.nextLong(sizeBytes * Byte.SIZE), "bit in " + kind);

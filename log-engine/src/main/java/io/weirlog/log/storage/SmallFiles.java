@@ -42,7 +42,8 @@ public final class SmallFiles {
     private SmallFiles() {}
 
     /// Replaces a text file and its copy. After a crash it has its old content or the new one, and after the return the
-    /// new (L7). A full disk may leave it without a copy.
+    /// new (L7). The copy is not synced, because elections and stops wait for thousands of replacements. A power
+    /// failure or a full disk may leave the file without a copy, but never with the old copy.
     public static void replace(Storage storage, Path file, String content) throws IOException {
         var bytes = content.getBytes(UTF_8);
         // The replacement overwrites the copy first, and may never end.
@@ -52,7 +53,7 @@ public final class SmallFiles {
         write(storage, temporary(file), ByteBuffer.wrap(bytes), true);
         storage.rename(temporary(file), file);
         try {
-            write(storage, temporary(file), copyOf(bytes), true);
+            write(storage, temporary(file), copyOf(bytes), false);
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
@@ -121,8 +122,7 @@ public final class SmallFiles {
             var found = read(storage, file);
             var copied = copied(storage, file);
             if (copied.isEmpty() && needsCopy) {
-                // First copies are not synced: after an upgrade, the start would wait for thousands of them.
-                write(storage, temporary(file), copyOf(found), storage.exists(temporary(file)));
+                write(storage, temporary(file), copyOf(found), false);
             } else if (copied.isPresent() && !Arrays.equals(found, copied.get())) {
                 LOG.warn("{} is damaged, and is restored from {}", file, temporary(file));
                 // In place, because a replacement would overwrite the copy.
