@@ -33,7 +33,7 @@ await browse(address, async (page, complaints) => {
   assert.match(page.url(), /\/console\/$/);
   await photo('cluster');
   await press('Explain broker 1');
-  await dialog.getByText(/broker 1/).first().waitFor();
+  await dialog.getByText(/^Broker 1 is online/).waitFor();
   await photo('explain-a-broker');
   await press('Close', dialog);
 
