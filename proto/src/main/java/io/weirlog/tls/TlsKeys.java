@@ -83,6 +83,11 @@ public final class TlsKeys {
         }
     }
 
+    /// Part of the released API, although Weirlog itself does not call it.
+    public TlsFiles files() {
+        return files;
+    }
+
     public TlsMaterial current() {
         return current;
     }
