@@ -177,7 +177,7 @@ class AccessCommandsTest {
                         "client id app              0.5 partitions/min",
                         "user ann, each client id   10.0 MiB/s written, 5 requests/s"),
                 done("quota list"));
-        fails("quota set --write 1MB", "whose?");
+        fails("quota set --write 1MB", "specify --user, --client-id, or both");
         fails("quota set --user ann --requests 0", "a limit is a number above 0");
         done("quota delete --user ann --default-client-id");
         fails("quota delete --user ann", "there is no quota for user ann");

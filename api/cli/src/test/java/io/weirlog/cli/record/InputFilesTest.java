@@ -135,7 +135,7 @@ class InputFilesTest {
     void unusedColumnsAreLeftOutWithANote() throws Exception {
         assertEquals(List.of("a=b"), read("Key,Remark,value,remark,offset\na,x,b,y,5\n", "csv"));
         assertEquals(1, notes.size(), notes::toString);
-        assertTrue(notes.getFirst().contains("left out: 'remark';"), notes::toString);
+        assertTrue(notes.getFirst().contains("ignored: 'remark';"), notes::toString);
     }
 
     /// `consume --format csv` prints a tombstone so.

@@ -68,6 +68,7 @@ record BrokerRegistration(
         var reply = propose(cleanlyStopped);
         // Only now: before, there may have been no active controller for hours.
         long answeredNanos = System.nanoTime();
+        var logged = "";
         while (true) {
             switch (reply) {
                 case MetadataReply.BrokerRegistered registered -> {
@@ -76,8 +77,12 @@ record BrokerRegistration(
                 case MetadataReply.Rejected(var reason, var message)
                 when reason == RejectReason.STALE_BROKER_EPOCH
                         || (reason == RejectReason.BROKER_IN_SERVICE
-                                && System.nanoTime() - answeredNanos < occupiedMaxNanos) ->
-                    LOG.info("waiting to register: {}", message);
+                                && System.nanoTime() - answeredNanos < occupiedMaxNanos) -> {
+                    if (!message.equals(logged)) {
+                        LOG.info("waiting to register: {}", message);
+                        logged = message;
+                    }
+                }
                 case MetadataReply.Rejected(var _, var message) ->
                     throw new NodeStartException("the cluster refuses this broker: " + message);
                 case MetadataReply other -> throw new IllegalStateException("an answer to a registration: " + other);
