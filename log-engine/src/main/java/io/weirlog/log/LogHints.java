@@ -10,6 +10,8 @@ import java.util.Optional;
 /// @param watermark a saved high watermark, so the end of a batch
 /// @param isSynced whether the log was durable up to the watermark, although `synced-offset` may lag. Damage before it
 ///     is then no torn end, and is not cut
-public record LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, boolean isSynced) {
-    public static final LogHints NONE = new LogHints(Optional.empty(), Offset.ZERO, false);
+/// @param keepsDamagedEnd whether a wrong bit in the newest batches fails the opening ([LogOpenFailure.DamagedEnd]).
+///     Otherwise it is cut like a torn end
+public record LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, boolean isSynced, boolean keepsDamagedEnd) {
+    public static final LogHints NONE = new LogHints(Optional.empty(), Offset.ZERO, false, false);
 }

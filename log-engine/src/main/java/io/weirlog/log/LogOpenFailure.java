@@ -29,6 +29,18 @@ public sealed interface LogOpenFailure {
         }
     }
 
+    /// A batch beyond the recorded synced offset was written completely and has a wrong bit. It and the batches behind
+    /// it may have been acknowledged.
+    ///
+    /// @param validEnd the log is good up to here
+    record DamagedEnd(Path file, long position, Offset validEnd, String problem) implements LogOpenFailure {
+        @Override
+        public String message() {
+            return file + " has a wrong bit in the batch at byte " + position + " (" + problem
+                    + "): the log is good up to offset " + validEnd;
+        }
+    }
+
     /// A file says that it is of a version that this program does not know.
     record UnknownVersion(Path file, String version) implements LogOpenFailure {
         @Override

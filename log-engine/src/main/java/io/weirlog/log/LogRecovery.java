@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 /// | the marker of a clean shutdown, and a log that ends where it says | nothing is scanned |
 /// | anything else | every batch from the segment of the synced offset on is checked, its indexes are made anew |
 /// | damage at or above the synced offset | that is a torn end: cut, durably (L2, L5) |
+/// | a [WrongBit] there, if the [LogHints] ask for it | [LogOpenFailure.DamagedEnd]: nothing is cut |
 /// | damage below the synced or [hinted][LogHints] offset | [LogOpenFailure.CorruptMiddle]: nothing is cut (L3) |
 final class LogRecovery {
     private final LogContext context;

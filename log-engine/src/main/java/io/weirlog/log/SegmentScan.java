@@ -52,7 +52,13 @@ final class SegmentScan {
     record Ends(long limit, List<Long> ofBatches) {}
 
     /// The end of a segment's good part, and what is wrong behind it.
-    record Result(int validBytes, Optional<String> problem) {}
+    ///
+    /// @param isWrongBit whether the problem is a [WrongBit], and so no torn write
+    record Result(int validBytes, Optional<String> problem, boolean isWrongBit) {
+        Result(int validBytes, Optional<String> problem) {
+            this(validBytes, problem, false);
+        }
+    }
 
     Result scan(Storage storage, Path file, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
         // Also where offsets have gaps: compaction leaves none between segments.
@@ -85,10 +91,10 @@ final class SegmentScan {
             var batch = RecordBatch.at(segment, at);
             var problem = problemOf(batch, end - at, baseOffset);
             if (problem.isPresent()) {
-                return new Result(at, problem);
+                return new Result(at, problem, WrongBit.explains(segment.slice(at, end - at)));
             }
             if (batch.baseOffset() > nextOffset && hasMoved(segment, at + batch.sizeBytes(), batch, ends)) {
-                return new Result(at, Optional.of("a batch at offset " + batch.baseOffset() + " has moved"));
+                return new Result(at, Optional.of("a batch at offset " + batch.baseOffset() + " has moved"), true);
             }
             if (batch.leaderEpoch() > lastEpoch || epochs.isEmpty()) {
                 // Not the batch's own offset: before it compaction may have left a gap, in which the epoch began.

@@ -128,6 +128,13 @@ final class UncleanStart {
                         base,
                         outcome.validBytes(),
                         outcome.problem().get());
+                if (outcome.isWrongBit() && hints.keepsDamagedEnd()) {
+                    throw new LogOpenException(new LogOpenFailure.DamagedEnd(
+                            file,
+                            outcome.validBytes(),
+                            new Offset(scan.nextOffset()),
+                            outcome.problem().get()));
+                }
                 cutReason = file.getFileName() + " from byte " + outcome.validBytes() + ": "
                         + outcome.problem().get();
                 cut(

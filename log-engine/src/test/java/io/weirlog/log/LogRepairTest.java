@@ -130,7 +130,7 @@ class LogRepairTest {
             }
             disk.flipBit(FIRST, source.sizeBytes() * Byte.SIZE / 2 - 1);
 
-            var hints = new LogHints(Optional.empty(), source.logEndOffset(), true);
+            var hints = new LogHints(Optional.empty(), source.logEndOffset(), true, false);
             assertThrows(
                     LogOpenException.class,
                     () -> PartitionLog.open(
@@ -166,7 +166,7 @@ class LogRepairTest {
         }
 
         var compacted = LogConfig.builder().compacted(true).build();
-        var hints = new LogHints(Optional.empty(), new Offset(8), true);
+        var hints = new LogHints(Optional.empty(), new Offset(8), true, false);
         try (var log = PartitionLog.open(
                 disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, DelayedTasks.AT_ONCE, hints)) {
             assertEquals(new Offset(24), log.logEndOffset());
@@ -198,7 +198,8 @@ class LogRepairTest {
             // The last of four batches moves from offset 6 to 22.
             disk.flipBit(FIRST, (disk.content(FIRST).length / 4 * 3 + Long.BYTES - 1L) * Byte.SIZE + 4);
 
-            var hints = new LogHints(Optional.empty(), new Offset(evidence == Evidence.SYNCED_OFFSET ? 0 : 8), true);
+            var hints =
+                    new LogHints(Optional.empty(), new Offset(evidence == Evidence.SYNCED_OFFSET ? 0 : 8), true, false);
             assertThrows(
                     LogOpenException.class,
                     () -> PartitionLog.open(

@@ -31,7 +31,7 @@ class NewLogTest {
                 TestLogs.IDENTITY,
                 CONFIG,
                 DelayedTasks.AT_ONCE,
-                new LogHints(Optional.of(EPOCH), Offset.ZERO, false));
+                new LogHints(Optional.of(EPOCH), Offset.ZERO, false, false));
     }
 
     private static FaultyStorage newDisk() throws IOException {

@@ -355,6 +355,10 @@ final class PartitionLogs implements PartitionHost.Disk {
                 var validEnd = corrupt.validEnd().value();
                 repair(directory, host, OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1));
             }
+            case LogOpenFailure.DamagedEnd end -> {
+                LOG.error("{} is out of service while another replica may have more: {}", host.name(), end.message());
+                stayOutFor(ShortLogDetector.ofDamagedEnd(directory, end.validEnd()), host);
+            }
             case LogOpenFailure.OtherTopic other -> failed(host, refusal);
             case LogOpenFailure.UnknownVersion newer -> failed(host, refusal);
         }

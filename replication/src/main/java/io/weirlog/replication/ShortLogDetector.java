@@ -42,11 +42,20 @@ final class ShortLogDetector {
 
     /// A complete replica with `durability=fsync` has synced all committed records. If it cut damage among them as a
     /// torn end, it would drop sound batches that other replicas may need.
+    ///
+    /// A wrong bit in later batches stays on disk until the replica may serve without them, so that a restart finds
+    /// it again.
     LogHints hints(Path directory, PartitionAssignment assignment, Optional<LeaderEpoch> firstEpoch) {
         var saved = watermarks.ofFormerLife(assignment.id(), directory);
         var isSynced = assignment.logConfig().durability() == Durability.FSYNC
                 && !new ShortLog(directory, Optional.empty(), saved).mayServe(assignment, self);
-        return new LogHints(firstEpoch, saved.orElse(Offset.ZERO), isSynced);
+        var keepsDamagedEnd = !ofDamagedEnd(directory, Offset.ZERO).mayServe(assignment, self);
+        return new LogHints(firstEpoch, saved.orElse(Offset.ZERO), isSynced, keepsDamagedEnd);
+    }
+
+    /// No watermark says that the damaged batches were committed, so the last complete replica serves without them.
+    static ShortLog ofDamagedEnd(Path directory, Offset validEnd) {
+        return new ShortLog(directory, Optional.of(validEnd), Optional.empty());
     }
 
     Optional<ShortLog> ofOpened(PartitionLog log, PartitionAssignment assignment) {

@@ -186,6 +186,47 @@ class LostLogTest extends ThreeBrokers {
         assertEquals(new Offset(4), appended(ONE).baseOffset());
     }
 
+    /// Leaves what a crash does before the synced offset and the watermark are saved, with a wrong bit at offset 4.
+    private void crashWithWrongBit(BrokerId broker) throws IOException {
+        var directory = folder.resolve(broker.toString());
+        Files.delete(directory.resolve(HighWatermarkCheckpoint.FILE));
+        Files.delete(directory.resolve(LOG).resolve("clean-shutdown"));
+        Files.delete(directory.resolve(LOG).resolve("synced-offset"));
+        var bytes = segment(broker);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(directory.resolve(LOG).resolve("00000000000000000000.log"), bytes);
+    }
+
+    @Test
+    void aReplicaLeavesBeforeItCutsAWrongBitAndARestartKeepsTheEvidence() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        crashWithWrongBit(ONE);
+        withoutController.add(ONE);
+        startAll();
+        broker(ONE).assign(controller().current());
+        await(() -> !(view(ONE) instanceof PartitionView.Opening));
+        assertEquals(segment(TWO).length, segment(ONE).length);
+        assertFalse(broker(ONE).awaitOpen(List.of(ID), 50));
+        stopAll();
+        withoutController.clear();
+        restartWith(ALL);
+        assertHealed();
+    }
+
+    @Test
+    void theLastCompleteReplicaCutsAWrongBitWithoutAnOperator() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        for (var broker : ALL) {
+            crashWithWrongBit(broker);
+        }
+        restartWith(ALL);
+        await(() -> ALL.stream().allMatch(broker -> highWatermark(broker) == 4));
+        assertEquals(
+                new Offset(4),
+                appended(controller().current().leader().orElseThrow()).baseOffset());
+        awaitSameLogs(ALL, 6);
+    }
+
     /// The saved watermarks are as old as the log, or gone with its files, so only the followers can tell.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -5,7 +5,7 @@ import io.weirlog.common.Offset;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A log that a starting broker finds missing, or shorter than its saved watermark (L3).
+/// A log that a starting broker finds missing, shorter than its saved watermark, or with a damaged end (L3).
 ///
 /// The controller trusts a broker by its directories and its boot id, so it may still count this replica as complete.
 /// If the replica led, its followers would truncate committed records. What is left of the log is a valid earlier
@@ -15,13 +15,13 @@ import java.util.Optional;
 /// |---|---|
 /// | not this replica | at once; a power failure under `durability=page-cache` ends here |
 /// | this replica and others | once this replica has left the set ([IsrSelfRemoval]) |
-/// | only this replica, which has no saved watermark | at once: the broker may have died before it created the log |
+/// | only this replica, which has no saved watermark | at once: the lost part may never have been committed |
 /// | only this replica, and the partition has no other | at once: nobody has more |
 /// | only this replica, and the topic allows unclean elections | at once (R12) |
 /// | only this replica, otherwise | after an operator has acted: a replica that is not in sync may have more |
 ///
 /// @param end of the log; empty if its directory is missing
-/// @param saved the watermark that an earlier life of the broker saved
+/// @param saved the watermark that an earlier life of the broker saved; empty for a damaged end
 public record ShortLog(Path directory, Optional<Offset> end, Optional<Offset> saved) {
     public boolean mayServe(PartitionAssignment assignment, BrokerId self) {
         if (!assignment.isComplete(self)) {
