@@ -201,14 +201,29 @@ final class SimRot {
         }
     }
 
-    /// Takes back the flips beyond the recorded synced offset of a log that is about to be opened. Recovery cannot tell
-    /// them from a torn write, and cuts the log there.
+    /// Whether no other replica needs this one's batches, and one of them stays complete.
+    private boolean isDispensable(SimReplica replica) {
+        var others = replica.others();
+        return others.stream().allMatch(other -> flips.leftIn(other).isEmpty())
+                && others.stream()
+                        .anyMatch(other -> other.isComplete()
+                                && !failsReads(other.node())
+                                && !cluster.losses.haveHit(other.node()));
+    }
+
+    /// Takes back the flips beyond the recorded synced offset of a log that is about to be opened, unless another
+    /// replica can take its place. Recovery cuts the log there, with the sound batches that follow.
     private void takeBackTornEnds(SimReplica replica) {
         var disk = replica.node().disk();
         try (var _ = disk.faults().spared()) {
             for (var stored : flips.leftIn(replica)) {
                 var log = new StoredLog(disk, replica.directory().orElseThrow());
-                if (stored.batch().baseOffset() >= log.recordedSyncedEnd()) {
+                if (stored.batch().baseOffset() < log.recordedSyncedEnd()) {
+                    continue;
+                }
+                if (isDispensable(replica)) {
+                    world.count("bit beyond the recorded synced offset kept");
+                } else {
                     world.count("bit beyond the recorded synced offset taken back");
                     world.say(() -> "rot on " + replica + ": " + stored.batch() + " is sound again");
                     var bit = stored.flip().orElseThrow().bit();
