@@ -52,10 +52,21 @@ record EpochHistory(List<Entry> entries) {
 
     /// What is wrong with a batch's leader epoch, which its CRC leaves out; empty if it is that of its offset.
     Optional<String> problemOf(RecordBatch batch) {
-        return epochAt(new Offset(batch.baseOffset()))
+        return epochOf(batch)
                 .filter(known -> known.value() != batch.leaderEpoch())
                 .map(known -> "a batch at offset " + batch.baseOffset() + " is of epoch " + batch.leaderEpoch()
                         + ", by the checkpoint it must be " + known);
+    }
+
+    /// Whether a batch lies wholly before the first known epoch, as deleted batches do.
+    boolean beginsAfter(RecordBatch batch) {
+        return !entries.isEmpty() && epochOf(batch).isEmpty();
+    }
+
+    /// The history begins with the log, and a log may begin within a batch.
+    private Optional<LeaderEpoch> epochOf(RecordBatch batch) {
+        var atBase = epochAt(new Offset(batch.baseOffset()));
+        return atBase.isPresent() ? atBase : epochAt(new Offset(Math.max(batch.baseOffset(), batch.lastOffset())));
     }
 
     Optional<Offset> startOf(LeaderEpoch epoch) {

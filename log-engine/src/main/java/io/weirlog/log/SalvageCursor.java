@@ -5,6 +5,7 @@ import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -201,15 +202,27 @@ final class SalvageCursor {
 
     private int follow(int damaged, int batchesMax, Lengths lengths) throws IOException {
         var position = damaged;
+        var offset = nextOffset;
         for (var i = 0; i < batchesMax; i++) {
             var sizeBytes = lengths.at(position);
             if (sizeBytes == 0) {
                 break;
             }
+            if (!window.load(position, BatchFormat.HEADER_BYTES)) {
+                break;
+            }
+            var header = window.batchAt(position);
+            offset += header.lastOffsetDelta() + 1L;
+            // One of these is where the damaged batch ends, unless several of its fields are wrong.
+            var ends = List.of(offset, header.nextOffset(), header.baseOffset() + header.recordCount());
             position += sizeBytes;
             switch (judge(position, true)) {
                 case SOUND -> {
-                    return position;
+                    var found = window.batchAt(position);
+                    // Neither a successor nor the end offset confirms the last batch of a file with a tail.
+                    if (!hasTail || position + found.sizeBytes() < end || ends.contains(found.baseOffset())) {
+                        return position;
+                    }
                 }
                 case OVERLAPS_NEXT -> position += claimedBytes(position);
                 case DAMAGED -> {}

@@ -96,17 +96,28 @@ final class SegmentScan {
             if (batch.baseOffset() > nextOffset && hasMoved(segment, at + batch.sizeBytes(), batch, ends)) {
                 return new Result(at, Optional.of("a batch at offset " + batch.baseOffset() + " has moved"), true);
             }
-            if (batch.leaderEpoch() > lastEpoch || epochs.isEmpty()) {
-                // Not the batch's own offset: before it compaction may have left a gap, in which the epoch began.
-                epochs.add(new EpochHistory.Entry(new LeaderEpoch(batch.leaderEpoch()), new Offset(nextOffset)));
+            if (!isDeleted(batch)) {
+                takeEpoch(batch);
             }
-            lastEpoch = batch.leaderEpoch();
             nextOffset = batch.nextOffset();
             indexes.add(batch, at);
             producers.take(batch);
             at += batch.sizeBytes();
         }
         return new Result(at, Optional.empty());
+    }
+
+    /// The epoch of a deleted batch does not count: the checkpoint cannot confirm it, so no repair would find it wrong.
+    private boolean isDeleted(RecordBatch batch) {
+        return knownEpochs.isPresent() && knownEpochs.get().beginsAfter(batch);
+    }
+
+    private void takeEpoch(RecordBatch batch) {
+        if (batch.leaderEpoch() > lastEpoch || epochs.isEmpty()) {
+            // Not the batch's own offset: before it compaction may have left a gap, in which the epoch began.
+            epochs.add(new EpochHistory.Entry(new LeaderEpoch(batch.leaderEpoch()), new Offset(nextOffset)));
+        }
+        lastEpoch = batch.leaderEpoch();
     }
 
     /// A base offset that damage has raised looks like a gap of compaction. But the batch then overlaps its successor,
@@ -152,7 +163,7 @@ final class SegmentScan {
         if (batch.lastOffsetDelta() < 0 || batch.lastOffset() - segmentBase > Integer.MAX_VALUE) {
             return Optional.of("a batch ends at offset " + batch.lastOffset());
         }
-        if (batch.leaderEpoch() < lastEpoch) {
+        if (batch.leaderEpoch() < lastEpoch && !isDeleted(batch)) {
             return Optional.of("a batch of epoch " + batch.leaderEpoch() + " follows one of epoch " + lastEpoch);
         }
         return knownEpochs.flatMap(history -> history.problemOf(batch));

@@ -11,6 +11,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,6 +171,57 @@ class LogRepairTest {
         try (var log = PartitionLog.open(
                 disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, DelayedTasks.AT_ONCE, hints)) {
             assertEquals(new Offset(24), log.logEndOffset());
+        }
+    }
+
+    private static void flip(FaultyStorage disk, int batch, int at, int bit) throws IOException {
+        disk.flipBit(FIRST, ((long) disk.content(FIRST).length / 4 * batch + at) * Byte.SIZE + bit);
+    }
+
+    @Test
+    void aLastBatchThatHasMovedBehindDamageIsNoUnsyncedTail() throws IOException {
+        var sound = FaultyStorage.ofOneThread(1);
+        var disk = FaultyStorage.ofOneThread(2);
+        try (var source = written(sound)) {
+            written(disk).close();
+            CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+            flip(disk, 2, BatchFormat.CRC_AT, 0);
+            flip(disk, 3, Long.BYTES - 1, 0);
+
+            openRepaired(disk, source).close();
+
+            assertArrayEquals(sound.content(FIRST), disk.content(FIRST));
+        }
+    }
+
+    @Test
+    void aWrongEpochIsFoundInTheBatchThatTheLogBeginsIn() throws IOException {
+        var sound = FaultyStorage.ofOneThread(1);
+        var disk = FaultyStorage.ofOneThread(2);
+        try (var source = written(sound);
+                var log = written(disk)) {
+            log.deleteRecordsBefore(new Offset(1));
+            flip(disk, 0, BatchFormat.LEADER_EPOCH_AT, 0);
+
+            repair(log.repair(), source);
+
+            assertArrayEquals(sound.content(FIRST), disk.content(FIRST));
+        }
+    }
+
+    @Test
+    void aWrongEpochOfADeletedBatchDoesNotPreventAnOpening() throws IOException {
+        var disk = FaultyStorage.ofOneThread(1);
+        try (var log = written(disk)) {
+            log.deleteRecordsBefore(new Offset(2));
+            log.beginEpoch(new LeaderEpoch(2));
+        }
+        CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+        flip(disk, 0, BatchFormat.LEADER_EPOCH_AT, 0);
+
+        try (var log = CrashRun.open(disk, CONFIG)) {
+            assertEquals(new Offset(8), log.logEndOffset());
+            assertEquals(Optional.of(new LeaderEpoch(2)), log.latestEpoch());
         }
     }
 
