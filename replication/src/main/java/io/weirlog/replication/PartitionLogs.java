@@ -1,5 +1,6 @@
 package io.weirlog.replication;
 
+import io.weirlog.common.Backoff;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -48,8 +49,8 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     private static final long OPEN_AGAIN_MILLIS = 1000;
 
-    /// After a repeated error. Each attempt may read a whole segment.
-    private static final long RETRY_MILLIS = 10_000;
+    /// After errors. Each attempt may read a whole segment.
+    private static final Backoff RETRY = new Backoff(OPEN_AGAIN_MILLIS, 10_000);
 
     private final Storage storage;
     private final DataDirectories directories;
@@ -214,16 +215,21 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     /// The bytes of its log, 0 if it cannot be opened.
     private long openNow(Path directory, PartitionHost host) {
+        return openNow(directory, host, 0);
+    }
+
+    /// @param retries the attempts in a row that an error has ended
+    private long openNow(Path directory, PartitionHost host, int retries) {
         var problem = directories.problem(StorageFailures.folderOf(directory));
         if (problem.isPresent()) {
             stayOut(host, problem.get());
             turns.leave(host);
             return 0;
         }
-        return openIn(directory, host);
+        return openIn(directory, host, retries);
     }
 
-    private long openIn(Path directory, PartitionHost host) {
+    private long openIn(Path directory, PartitionHost host, int retries) {
         try {
             var missing = shortLogs.ofMissing(directory, host.assignment());
             if (missing.isPresent() && shortLogs.keepsOut(missing.get(), host.assignment())) {
@@ -256,10 +262,10 @@ final class PartitionLogs implements PartitionHost.Disk {
                 retry(host, reason, e, OPEN_AGAIN_MILLIS, () -> openNow(directory, host));
             } else if (DamagedLogException.isCauseOf(e)) {
                 LOG.error("{} is offline until it is repaired (L3)", host.name(), e);
-                repair(directory, host, DamagedLogException.suspectOf(e));
+                repair(directory, host, DamagedLogException.suspectOf(e), 0);
             } else {
                 failures.cannotOpen(directory, e);
-                retryAfterError(host, e, () -> openNow(directory, host));
+                retryAfterError(host, e, retries, () -> openNow(directory, host, retries + 1));
             }
         } catch (RuntimeException | OutOfMemoryError e) {
             // Nobody else would learn of it, and a node that starts waits for all its partitions.
@@ -306,13 +312,12 @@ final class PartitionLogs implements PartitionHost.Disk {
     }
 
     /// A read may succeed the next time. After a failed sync, a success would prove nothing (L6).
-    private void retryAfterError(PartitionHost host, IOException failure, Runnable attempt) {
+    private void retryAfterError(PartitionHost host, IOException failure, int retries, Runnable attempt) {
         if (failedSyncs.hasAny()) {
             failed(host, failure);
             return;
         }
-        var pauseMillis = host.view() instanceof PartitionView.Failed ? RETRY_MILLIS : OPEN_AGAIN_MILLIS;
-        retry(host, "its log cannot be opened, and is tried again", failure, pauseMillis, attempt);
+        retry(host, "its log cannot be opened, and is tried again", failure, RETRY.millis(retries), attempt);
     }
 
     private void retry(PartitionHost host, String reason, IOException failure, long pauseMillis, Runnable attempt) {
@@ -344,7 +349,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         recovering.execute(() -> {
             cleaner.remove(log);
             disposal.close(log);
-            openIn(log.directory(), host);
+            openIn(log.directory(), host, 0);
         });
     }
 
@@ -353,7 +358,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             case LogOpenFailure.CorruptMiddle corrupt -> {
                 LOG.error("{} is offline until it is repaired (L3)", host.name(), refusal);
                 var validEnd = corrupt.validEnd().value();
-                repair(directory, host, OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1));
+                repair(directory, host, OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1), 0);
             }
             case LogOpenFailure.DamagedEnd end -> {
                 LOG.error("{} is out of service while another replica may have more: {}", host.name(), end.message());
@@ -374,11 +379,11 @@ final class PartitionLogs implements PartitionHost.Disk {
         recovering.execute(() -> {
             cleaner.remove(log);
             disposal.close(log);
-            repair(log.directory(), host, suspect);
+            repair(log.directory(), host, suspect, 0);
         });
     }
 
-    private void repair(Path directory, PartitionHost host, OffsetRange suspect) {
+    private void repair(Path directory, PartitionHost host, OffsetRange suspect, int retries) {
         Runnable replace = () -> {
             if (!closing) {
                 turns.hold(host);
@@ -392,7 +397,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             damaged = DamagedLog.open(storage, directory, identity, assignment.logConfig())
                     .map(log -> new RepairManager.Closed(log, () -> openLater(directory, host), replace));
         } catch (IOException e) {
-            retryAfterError(host, e, () -> repair(directory, host, suspect));
+            retryAfterError(host, e, retries, () -> repair(directory, host, suspect, retries + 1));
             return;
         }
         inOwnersThread(
@@ -413,7 +418,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private void replace(Path directory, PartitionHost host) {
         try {
             LOG.warn("{} starts empty; the damaged log is kept as {}", host.name(), directories.quarantine(directory));
-            openIn(directory, host);
+            openIn(directory, host, 0);
         } catch (IOException e) {
             failed(host, e);
         }
