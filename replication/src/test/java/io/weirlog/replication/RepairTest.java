@@ -204,6 +204,24 @@ class RepairTest extends ThreeBrokers {
         assertEquals(2 * batchBytes + BatchFormat.HEADER_BYTES, segment(ONE).length);
     }
 
+    /// As after the election of a replica that missed the last deletion.
+    @Test
+    @Tag("long")
+    void aLeaderDeletesTheDamagedRecordsThatTheOtherReplicasHaveDeleted() throws Exception {
+        write();
+        transport(ONE).repairs = (replica, _) ->
+                replica.equals(TWO) ? new RepairAnswer.Deleted(new Offset(10)) : new RepairAnswer.Unavailable();
+        flip(ONE, OLD, 1, batchBytes - 5);
+
+        report(ONE, OLD);
+
+        await(() -> broker(ONE).damage(ID).unanswered().equals(List.of(THREE)));
+        assertInstanceOf(ReadResult.Slice.class, read(0), "the silent replica may have a good copy");
+        transport(ONE).repairs = (_, _) -> new RepairAnswer.Deleted(new Offset(10));
+        awaitRepaired(ONE, 1);
+        assertEquals(new ReadResult.OutOfRange(new Offset(4), new Offset(END)), read(0));
+    }
+
     @Test
     @Tag("long")
     void aRepairWaitsForPeersOfAnOlderVersion() throws Exception {

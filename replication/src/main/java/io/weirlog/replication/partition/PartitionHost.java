@@ -83,7 +83,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         this.diskFailures = new DiskFailureHandler(this, services, log, roles, published);
         this.turn = new AppendTurn(this, roles, published);
         this.maintenance = new LogMaintenance(this, services.clock(), log, roles, published, diskFailures);
-        this.repairs = new RepairManager(this, services, published, diskFailures, maintenance::run);
+        this.repairs = new RepairManager(this, services, published, diskFailures, maintenance);
     }
 
     @Override

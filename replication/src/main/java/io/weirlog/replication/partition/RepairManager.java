@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /// log      after a round                                      next
 /// open     no damage is left                                  nothing
 ///          damage is left                                     another round after a pause; it serves the rest
+///          a complete replica has deleted the lost offsets    a leader deletes it too
 ///          a complete replica contradicts a lost offset,      closed
 ///          or rewriting keeps meeting other damage
 /// closed   no damage is left                                  opened again, once it has left or is the last complete
@@ -44,7 +45,7 @@ public final class RepairManager {
     private final HostServices services;
     private final PublishedView published;
     private final DiskFailureHandler diskFailures;
-    private final RepairRound.Owner owner;
+    private final LogMaintenance maintenance;
     private final RepairPace pace = new RepairPace();
     /// Guarded by itself, because any thread reports.
     private final List<OffsetRange> suspects = new ArrayList<>();
@@ -69,12 +70,12 @@ public final class RepairManager {
             HostServices services,
             PublishedView published,
             DiskFailureHandler diskFailures,
-            RepairRound.Owner owner) {
+            LogMaintenance maintenance) {
         this.host = host;
         this.services = services;
         this.published = published;
         this.diskFailures = diskFailures;
-        this.owner = owner;
+        this.maintenance = maintenance;
     }
 
     /// See `ReplicaManager.damaged`.
@@ -212,7 +213,7 @@ public final class RepairManager {
                 consent,
                 published.highWatermark(),
                 diskFailures.hasLeft(),
-                owner,
+                maintenance::run,
                 result -> ended(current, result));
         new RepairRound(host, services, current, options).start();
     }
@@ -236,7 +237,17 @@ public final class RepairManager {
             isWanted = true;
             afterClosedRound(closed, isSound, result.leaderRefusal());
         } else {
+            result.deletedEnd().filter(_ -> result.unanswered().isEmpty()).ifPresent(this::deleteBefore);
             result.blocked().ifPresent(diskFailures::closeIfIdle);
+        }
+    }
+
+    /// A new leader may have missed its predecessor's last deletion. The other replica could be elected, and all would
+    /// then take over its log start, so this loses nothing that the topic keeps.
+    private void deleteBefore(Offset end) {
+        if (maintenance.deleteRecords(Optional.of(end)) instanceof DeletionResult.Begins) {
+            LOG.warn("{}: the damaged records before {} are deleted, as in another replica", host.name(), end);
+            pace.hurry();
         }
     }
 

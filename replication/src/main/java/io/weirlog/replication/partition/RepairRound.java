@@ -60,6 +60,11 @@ final class RepairRound {
     private Optional<Refusal> leaderRefusal = Optional.empty();
     private @Nullable RepairAnswer leaderAnswer;
 
+    /// The latest log start that a complete replica has answered.
+    private Offset otherLogStart = Offset.ZERO;
+
+    private Optional<Offset> deletedEnd = Optional.empty();
+
     /// @param attempt the number of rounds that have left damage, since the log was last sound
     /// @param consent the offsets that an operator has given up
     /// @param mayLoseTail whether nobody counts on the unsynced end of this replica
@@ -83,6 +88,7 @@ final class RepairRound {
 
     /// @param repaired the number of segments
     /// @param blocked offsets that cannot be repaired while the log is open
+    /// @param deletedEnd the end of the lost offsets that a complete replica has deleted
     /// @param unverified suspects that a failure has left over
     record Result(
             int repaired,
@@ -92,6 +98,7 @@ final class RepairRound {
             List<BrokerId> unanswered,
             Optional<Refusal> leaderRefusal,
             Optional<OffsetRange> blocked,
+            Optional<Offset> deletedEnd,
             List<OffsetRange> unverified) {}
 
     RepairRound(PartitionContext host, HostServices services, LogRepair log, Options options) {
@@ -177,6 +184,11 @@ final class RepairRound {
             }
         }
         isContradicted |= contradicts && assignment.isComplete(source);
+        if (answer instanceof RepairAnswer.Deleted(var start)
+                && assignment.isComplete(source)
+                && start.isAfter(otherLogStart)) {
+            otherLogStart = start;
+        }
         if (assignment.isLedBy(source)) {
             leaderAnswer = answer;
         }
@@ -195,6 +207,9 @@ final class RepairRound {
         if (isContradicted && blocked.isEmpty()) {
             // Either the batch is not committed, and no follower gets past it, or this log's epochs are wrong.
             blocked = Optional.of(range);
+        }
+        if (!range.to().isAfter(otherLogStart)) {
+            deletedEnd = Optional.of(range.to());
         }
         if (leaderRefusal.isEmpty()) {
             leaderRefusal = Optional.ofNullable(leaderAnswer).map(answer -> new Refusal(range.from(), answer));
@@ -265,6 +280,7 @@ final class RepairRound {
                         sources.unanswered(),
                         leaderRefusal,
                         blocked,
+                        deletedEnd,
                         List.copyOf(suspects)));
     }
 
