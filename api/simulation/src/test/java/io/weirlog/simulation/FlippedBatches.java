@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import static io.weirlog.simulation.ClusterOracle.check;
 
+import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
@@ -55,7 +56,11 @@ final class FlippedBatches {
         var own = flips.stream().filter(flip -> flip.replica().node() == node).toList();
         var found = new ArrayList<Stored>();
         for (var at = 0; at + BatchFormat.HEADER_BYTES <= segment.limit(); ) {
-            var flip = find(own, file, segment, at);
+            // A batch that was written twice looks like its twin with a wrong base offset, but it continues the log.
+            var base = segment.getLong(at);
+            var continues = !found.isEmpty() && found.getLast().batch().nextOffset() == base;
+            var flip = find(own, file, segment, at)
+                    .filter(match -> !continues || match.batch().baseOffset() == base);
             var sizeBytes = flip.isPresent()
                     ? flip.get().sound().limit()
                     : RecordBatch.at(segment, at).sizeBytes();
@@ -153,9 +158,10 @@ final class FlippedBatches {
                 .noneMatch(offsets -> other.isCompacted() || offsets.overlaps(flip.offsets()));
     }
 
-    /// Offset and epoch identify a batch (R4).
+    /// Offset and epoch identify a batch (R4). A power failure may take a copy that still waits for its sync.
     private static boolean holds(PartitionLog log, RecordBatch batch) {
-        return log.logEndOffset().value() >= batch.nextOffset()
+        var safeEnd = log.config().durability() == Durability.FSYNC ? log.syncedOffset() : log.logEndOffset();
+        return safeEnd.value() >= batch.nextOffset()
                 && log.epochAt(new Offset(batch.lastOffset()))
                         .equals(Optional.of(new LeaderEpoch(batch.leaderEpoch())));
     }

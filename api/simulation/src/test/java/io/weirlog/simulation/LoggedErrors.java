@@ -9,12 +9,14 @@ import ch.qos.logback.core.AppenderBase;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.log.fault.CrashException;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// What the code under test logs: said as part of a verbose run, and errors of the program kept for the simulator,
 /// which fails because of them.
 final class LoggedErrors extends AppenderBase<ILoggingEvent> {
+    private static final int FRAMES_MAX = 12;
     private static final ThreadLocal<@Nullable SimWorld> WORLD = new ThreadLocal<>();
     private static final ThreadLocal<@Nullable String> FIRST = new ThreadLocal<>();
 
@@ -56,7 +58,7 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> {
         if (world == null) {
             return;
         }
-        world.say(() -> event.getLevel() + " " + event.getFormattedMessage());
+        world.say(() -> event.getLevel() + " " + event.getFormattedMessage() + causeOf(event));
         if (event.getLevel().isGreaterOrEqual(Level.ERROR)
                 && event.getThrowableProxy() instanceof ThrowableProxy proxy
                 && isBug(proxy.getThrowable())
@@ -66,6 +68,15 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> {
                             ? proxy.getThrowable().getStackTrace()[0]
                             : "?"));
         }
+    }
+
+    private static String causeOf(ILoggingEvent event) {
+        if (!(event.getThrowableProxy() instanceof ThrowableProxy proxy)) {
+            return "";
+        }
+        var thrown = proxy.getThrowable();
+        return ": " + thrown + " at "
+                + Stream.of(thrown.getStackTrace()).limit(FRAMES_MAX).toList();
     }
 
     /// Disks fail in many ways; nothing else throws.

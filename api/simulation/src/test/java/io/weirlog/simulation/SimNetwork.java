@@ -13,6 +13,9 @@ final class SimNetwork {
     private final Random random;
     private final boolean[][] cut;
     private final List<Connection> connections = new ArrayList<>();
+    /// The streams that a cut link has broken, and whose followers do not know yet.
+    private final List<Connection> silent = new ArrayList<>();
+
     private long slowUntilMicros;
     private long opened;
 
@@ -62,11 +65,19 @@ final class SimNetwork {
                 }
                 if (cut[source][target]) {
                     // Sometimes only the silence tells.
+                    if (ends[0] != null) {
+                        silent.add(this);
+                    }
                     breakNow(random.nextInt(3) == 0 ? 20_000_000 : 100_000 + random.nextInt(400_000));
                 } else {
                     delivery.run();
                 }
             });
+        }
+
+        /// The follower has ended the stream, or has learned of its end.
+        void endedAtFollower() {
+            silent.remove(this);
         }
 
         void breakNow(long noticeMicros) {
@@ -143,6 +154,11 @@ final class SimNetwork {
         return opened;
     }
 
+    /// Whether a follower has yet to notice a fault, and will connect again because of it.
+    boolean hasSilentStream() {
+        return !silent.isEmpty();
+    }
+
     void resetOne() {
         if (!connections.isEmpty()) {
             connections.get(random.nextInt(connections.size())).breakNow(5_000);
@@ -150,6 +166,7 @@ final class SimNetwork {
     }
 
     void nodeGone(int node) {
+        silent.removeIf(connection -> connection.from == node);
         for (var connection : List.copyOf(connections)) {
             if (connection.from == node || connection.to == node) {
                 connection.breakNow(random.nextInt(4) == 0 ? 500_000 : 5_000);

@@ -104,6 +104,9 @@ final class SimRest {
         if (!metadata.isSettled()) {
             return Optional.of("commands are on their way to the metadata");
         }
+        if (cluster.network.hasSilentStream()) {
+            return Optional.of("a follower has not noticed that its stream is broken");
+        }
         // A command of the time of faults may have come a moment ago, and have taken a broker out of service.
         var out = cluster.nodes().stream()
                 .filter(node -> node.life().filter(this::isInService).isEmpty())

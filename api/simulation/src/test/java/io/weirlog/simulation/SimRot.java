@@ -1,6 +1,7 @@
 package io.weirlog.simulation;
 
 import io.weirlog.log.StoredLog;
+import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.simulation.FlippedBatches.Stored;
@@ -130,7 +131,7 @@ final class SimRot {
         // Such files have two copies of their content, of which one stays good.
         if (StoredLog.isText(file)
                 ? failsReads(node) || !StoredLog.hasSoundCopy(node.disk(), file)
-                : StoredLog.hasLostSlot(node.disk(), file)) {
+                : mayLackSlot(node, file)) {
             return false;
         }
         if (StoredLog.isText(file)) {
@@ -141,6 +142,15 @@ final class SimRot {
             flip(node, file, random.nextLong(sizeBytes * Byte.SIZE), "bit in " + kind);
         }
         return sizeBytes > 0;
+    }
+
+    /// A power failure brings a damaged slot back if the write that replaced it was not synced.
+    private static boolean mayLackSlot(SimNode node, Path file) throws IOException {
+        if (StoredLog.hasLostSlot(node.disk(), file)) {
+            return true;
+        }
+        var durable = node.disk().recoverAs(LossMode.ALL_LOST, 0);
+        return durable.exists(file) && StoredLog.hasLostSlot(durable, file);
     }
 
     private static String kindOf(Path file) {

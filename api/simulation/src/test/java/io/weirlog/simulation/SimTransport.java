@@ -90,6 +90,7 @@ final class SimTransport implements ReplicaTransport {
         }
 
         private void endHere(String why) {
+            connection.endedAtFollower();
             if (!endedHere) {
                 endedHere = true;
                 listener.ended(why);
@@ -126,6 +127,7 @@ final class SimTransport implements ReplicaTransport {
 
             @Override
             public void close(String why) {
+                connection.endedAtFollower();
                 connection.breakNow(2_000);
             }
         };
