@@ -74,9 +74,9 @@ class FrameReaderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "-1, too few",
-        "0, too few",
-        "7, too few",
+        "-1, less than a request header",
+        "0, less than a request header",
+        "7, less than a request header",
         "100001, more than max.request.bytes",
         "2147483647, more than max.request.bytes",
         "0x47455420, HTTP",
