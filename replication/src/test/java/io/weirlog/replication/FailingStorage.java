@@ -66,7 +66,7 @@ public final class FailingStorage {
                     var result = invoke(method, real, arguments);
                     return switch (result) {
                         case Storage.WritableFile file -> watched(path, file);
-                        case Storage.ReadableFile file -> counted(file);
+                        case Storage.ReadableFile file -> path.toString().endsWith(".log") ? counted(file) : file;
                         case null, default -> result;
                     };
                 });
@@ -84,7 +84,7 @@ public final class FailingStorage {
                 });
     }
 
-    /// How often anybody has read from a file.
+    /// Returns the number of reads from segments.
     int reads() {
         return reads.get();
     }
