@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc.consume;
 
-import com.google.protobuf.Duration;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
