@@ -151,8 +151,12 @@ class QuorumGuardsTest {
                 .with(ConfigKeys.SHUTDOWN_GRACE, "8s")) {
             cluster.start(1, 2, 3);
             cluster.node(3).node.close();
-            // Right after an election the active controller misses the running one too.
-            Await.await("only 3 is missed", () -> missed(cluster.node(2)).equals(List.of(3)));
+            // Only the active controller knows who is in sync. Right after an election it misses the running one too.
+            var third = List.of(3);
+            Await.await(
+                    "only 3 is missed",
+                    () -> missed(cluster.node(1)).equals(third)
+                            || missed(cluster.node(2)).equals(third));
             var stopping = CompletableFuture.runAsync(cluster.node(2).node::close);
             assertThrows(TimeoutException.class, () -> stopping.get(3, TimeUnit.SECONDS));
             cluster.stop(3);
