@@ -106,6 +106,20 @@ final class SalvageCursor {
         return next - at;
     }
 
+    /// Whether the headers in the current hole lead to the end of the file and to the end offset, so that no tail hides
+    /// in it.
+    boolean holeEndsWithFile() throws IOException {
+        var position = at;
+        for (var i = 0; i < LENGTHS_FOLLOWED_MAX && next == end; i++) {
+            var sizeBytes = claimedBytes(position);
+            if (sizeBytes == 0 || position + sizeBytes == end) {
+                return sizeBytes > 0 && window.batchAt(position).nextOffset() == endOffset;
+            }
+            position += sizeBytes;
+        }
+        return false;
+    }
+
     /// Leaves a batch loaded unless it is damaged.
     private Result judge(int position, boolean afterDamage) throws IOException {
         if (!loadIntact(position)) {

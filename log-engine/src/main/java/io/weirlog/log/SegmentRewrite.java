@@ -29,7 +29,7 @@ final class SegmentRewrite implements AutoCloseable {
     private @Nullable RecordBatch nextOfPatch;
     private boolean hasOwn;
     private boolean ownHasEnded;
-    private boolean endsSoundly;
+    private boolean hasSeenEnd;
     private long nextOffset;
     private boolean finished;
     private boolean installed;
@@ -56,7 +56,7 @@ final class SegmentRewrite implements AutoCloseable {
 
     /// Whether the unsynced batches behind the view's end, if there can be any, are all in the new segment.
     boolean keepsTail() {
-        return !hasTail || endsSoundly || written.sizeBytes() == oldBytes;
+        return !hasTail || hasSeenEnd || written.sizeBytes() == oldBytes;
     }
 
     /// Whether the new segment is complete and durable.
@@ -93,7 +93,7 @@ final class SegmentRewrite implements AutoCloseable {
             return 0;
         }
         var hole = own.hole();
-        endsSoundly = hole.isEmpty();
+        hasSeenEnd = hole.isEmpty() || (hasTail && own.holeEndsWithFile());
         if (hole.isEmpty()) {
             var batch = OffsetRange.of(own.batch().baseOffset(), own.batch().nextOffset());
             hasOwn = !patch.replaces(batch);

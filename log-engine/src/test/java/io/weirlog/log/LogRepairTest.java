@@ -14,6 +14,7 @@ import io.weirlog.log.fault.LossMode;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -222,6 +223,29 @@ class LogRepairTest {
         try (var log = CrashRun.open(disk, CONFIG)) {
             assertEquals(new Offset(8), log.logEndOffset());
             assertEquals(Optional.of(new LeaderEpoch(2)), log.latestEpoch());
+        }
+    }
+
+    /// A supplier that has compacted the offsets changes the size of the segment.
+    @Test
+    void aDamagedLastBatchThatEndsWithItsFileHidesNoTail() throws IOException {
+        var disk = FaultyStorage.ofOneThread(1);
+        written(disk).close();
+        CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+        flip(disk, 3, BatchFormat.CRC_AT, 0);
+        var compacted = LogConfig.builder().compacted(true).build();
+
+        try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted)
+                .orElseThrow()) {
+            finish(damaged.repair().verify(EVERYTHING));
+            try (var segment =
+                    damaged.repair().begin(OffsetRange.of(6, 8), new Offset(8)).orElseThrow()) {
+                assertTrue(
+                        segment.accept(new RepairAnswer.Batches(ByteBuffer.allocate(0), new Offset(8), Offset.ZERO)));
+                segment.rewrite(1 << 20);
+
+                assertTrue(segment.keepsTail());
+            }
         }
     }
 
