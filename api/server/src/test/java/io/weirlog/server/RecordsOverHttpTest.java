@@ -199,7 +199,7 @@ class RecordsOverHttpTest {
         assertEquals(List.of("one"), cluster.node(1).values("once", 0));
         var elsewhere = error(post(1, "/v1/topics/once/records", """
             {"partition": 0, "expected_base_offset": 0, "records": [{"value": "two"}]}\
-            """), 409, "ABORTED", "somebody" + " else");
+            """), 409, "ABORTED", "another writer");
         assertEquals("NOT_APPENDED", elsewhere.get("outcome").getAsString());
         assertEquals(
                 "1", elsewhere.getAsJsonObject("metadata").get("log_end_offset").getAsString());
