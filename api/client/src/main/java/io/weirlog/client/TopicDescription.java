@@ -6,7 +6,8 @@ import java.util.List;
 /// A topic in full.
 ///
 /// @param partitions in order, from 0
-/// @param configs empty if the caller lacks the right `DESCRIBE_CONFIGS` on the topic
+/// @param configs empty if a rule denies the caller `DESCRIBE_CONFIGS` on the topic, or with
+///     `auth.topic.configs.strict` none allows it
 public record TopicDescription(
         String name, TopicId id, List<PartitionDescription> partitions, List<TopicConfig> configs) {
     public TopicDescription {

@@ -35,9 +35,9 @@ class InternalTopicsTest {
     @Test
     void theRulesDecideWhoReadsATopicFromBeforeQueues(@TempDir Path folder) throws Exception {
         try (var broker = new LoneBroker(folder)) {
-            var fixed = new FixedRights(Set.of(), broker.topics()::image);
+            var fixed = new FixedRights(Set.of(), false, broker.topics()::image);
             Supplier<FixedRights.Result> read =
-                    () -> fixed.verdict("ann", Operation.READ, ResourceType.TOPIC, InternalTopics.DELAYED);
+                    () -> fixed.verdict(false, Operation.READ, ResourceType.TOPIC, InternalTopics.DELAYED);
             assertEquals(FixedRights.Result.DENIED, read.get());
             broker.create(InternalTopics.DELAYED, 1);
             assertEquals(FixedRights.Result.OPEN, read.get());

@@ -25,7 +25,7 @@ record BenchSetup(TopicDescription topic, long recordBytes, Optional<ProducerOpt
         json.addProperty("record_bytes", recordBytes);
         json.addProperty("partitions", topic.partitions().size());
         json.addProperty("replicas", topic.partitions().getFirst().replicas().size());
-        // A user without DESCRIBE_CONFIGS gets no configs.
+        // A user without DESCRIBE_CONFIGS may get no configs.
         json.addProperty(
                 "durability",
                 topic.configs().stream()

@@ -56,8 +56,8 @@ class ProofTest {
     @Test
     void theFirstRoleEndsALoginWhoseRolesCouldNotBeRead() {
         var access = new AtomicReference<>(AccessImage.EMPTY);
-        var config =
-                new NodeConfig.Auth(AuthMode.ON, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty());
+        var config = new NodeConfig.Auth(
+                AuthMode.ON, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty(), false);
         var logins = new BrokerAuthenticator(config, access::get, Clock.systemUTC(), Optional.empty());
         var session = new LoginSession(
                 new LoginSession.Dependencies(logins, AuthMode.ON, access::get, ReplicationClock.SYSTEM),

@@ -18,6 +18,7 @@ final class AuthSettings {
                 optional(settings, ConfigKeys.AUTH_ADMIN_TOKEN_FILE),
                 value(settings, ConfigKeys.AUTH_CERTIFICATE_RULES),
                 OidcSettings.of(settings),
-                optional(settings, ConfigKeys.AUTH_TRAIL_FILE));
+                optional(settings, ConfigKeys.AUTH_TRAIL_FILE),
+                value(settings, ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT));
     }
 }

@@ -195,6 +195,12 @@ public final class ConfigKeys {
             ConfigTypes.file(),
             "A file with a token of at least 32 characters that reads /metrics and nothing else. The node reads a"
                     + " changed file again.");
+    public static final ConfigKey<Boolean> AUTH_TOPIC_CONFIGS_STRICT = key(
+            "auth.topic.configs.strict",
+            ConfigTypes.trueOrFalse(),
+            "false",
+            "Whether gRPC and HTTP show a topic's configs only to users with DESCRIBE_CONFIGS, as the Kafka port does."
+                    + " Otherwise only a rule that denies this right hides them.");
     public static final ConfigKey<List<CertificateRule>> AUTH_CERTIFICATE_RULES = key(
             "auth.certificate.rules",
             ConfigTypes.certificateRules(),

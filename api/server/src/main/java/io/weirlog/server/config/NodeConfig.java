@@ -169,13 +169,15 @@ public record NodeConfig(
     /// @param certificateRules the first that fits names the user
     /// @param oidc whose tokens count besides Weirlog's own
     /// @param auditLogFile where changes and refusals are recorded; absent: the node's log
+    /// @param strictTopicConfigs whether a topic's configs need a rule that allows DESCRIBE_CONFIGS
     public record Auth(
             AuthMode mode,
             Set<String> superUsers,
             Optional<Path> adminTokenFile,
             List<CertificateRule> certificateRules,
             List<OidcConfig> oidc,
-            Optional<Path> auditLogFile) {
+            Optional<Path> auditLogFile,
+            boolean strictTopicConfigs) {
 
         public Auth {
             superUsers = Set.copyOf(superUsers);

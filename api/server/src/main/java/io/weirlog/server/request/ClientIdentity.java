@@ -112,6 +112,11 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         };
     }
 
+    /// Returns whether it has presented the token in `auth.admin.token.file` to this node.
+    public boolean hasAdminToken() {
+        return principal instanceof Principal.User user && user.method() == LoginMethod.ADMIN_TOKEN;
+    }
+
     /// The role names that its token claimed.
     public Set<String> claimedRoles() {
         return principal instanceof Principal.User user ? user.claimedRoles() : Set.of();

@@ -6,8 +6,10 @@ public enum LoginMethod {
     PASSWORD,
     /// By an older session token, or by any session token at the Kafka port.
     SESSION,
-    /// By a token that the metadata hold, or by the token in `auth.admin.token.file`.
+    /// By a token that the metadata hold.
     TOKEN,
+    /// By the token in `auth.admin.token.file`. The rights of a super user come from this method, not from the name.
+    ADMIN_TOKEN,
     /// By a token of an OpenID provider.
     OPENID,
     CERTIFICATE,

@@ -26,13 +26,20 @@ public final class AclAuthorizer implements Authorizer {
     private static final InetAddress NOWHERE = new InetSocketAddress(0).getAddress();
 
     private final AuthMode mode;
+    private final boolean strictTopicConfigs;
     private final FixedRights fixed;
     private final Supplier<AccessImage> access;
     private final DenialRecorder refusals;
 
     /// @param mode not off
-    public AclAuthorizer(AuthMode mode, FixedRights fixed, Supplier<AccessImage> access, DenialRecorder refusals) {
+    public AclAuthorizer(
+            AuthMode mode,
+            boolean strictTopicConfigs,
+            FixedRights fixed,
+            Supplier<AccessImage> access,
+            DenialRecorder refusals) {
         this.mode = mode;
+        this.strictTopicConfigs = strictTopicConfigs;
         this.fixed = fixed;
         this.access = access;
         this.refusals = refusals;
@@ -89,6 +96,17 @@ public final class AclAuthorizer implements Authorizer {
     @Override
     public boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name) {
         return mode == AuthMode.OBSERVE || isPermitted(access.get(), client, operation, type, name);
+    }
+
+    /// Returns whether a topic's description, which the client is allowed to get, includes the configs.
+    public boolean showsTopicConfigs(ClientIdentity client, String topic) {
+        if (mode == AuthMode.OBSERVE || fixed.isSuper(client)) {
+            return true;
+        }
+        return switch (decision(access.get(), client, Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic)) {
+            case AccessDecision.Allowed _ -> true;
+            case AccessDecision.Denied(var rule) -> rule.isEmpty() && !strictTopicConfigs;
+        };
     }
 
     @Override
@@ -166,13 +184,13 @@ public final class AclAuthorizer implements Authorizer {
             case RequiredPermission.Right(var operation, var type, var name) ->
                 isPermitted(image, client, operation, type, name);
             case RequiredPermission.Some(var operation, var type) ->
-                isSuper(client) || rules(image, client).permitSome(operation, type);
+                fixed.isSuper(client) || rules(image, client).permitSome(operation, type);
             case RequiredPermission.Every(var operation, var type, var prefix) ->
-                isSuper(client) || rules(image, client).permitEvery(operation, type, prefix);
+                fixed.isSuper(client) || rules(image, client).permitEvery(operation, type, prefix);
             case RequiredPermission.Either(var first, var second) ->
                 permits(image, client, first) || permits(image, client, second);
             case RequiredPermission.ProducerId(var id, var inTransaction) ->
-                ProducerOwners.mayUse(client, id, inTransaction) || isSuper(client);
+                ProducerOwners.mayUse(client, id, inTransaction) || fixed.isSuper(client);
             case RequiredPermission.Identity() ->
                 !(client.principal() instanceof Principal.Anonymous)
                         || rules(image, client).rules().stream().anyMatch(AccessRule::allow);
@@ -181,24 +199,17 @@ public final class AclAuthorizer implements Authorizer {
 
     private boolean isPermitted(
             AccessImage image, ClientIdentity client, Operation operation, ResourceType type, String name) {
-        return switch (fixed.verdict(client.principalName(), operation, type, name)) {
+        return switch (fixed.verdict(fixed.isSuper(client), operation, type, name)) {
             case ALLOWED -> true;
             case DENIED -> false;
-            case OPEN ->
-                image.decisions()
-                                .check(
-                                        client.principalName(),
-                                        client.claimedRoles(),
-                                        host(client),
-                                        operation,
-                                        type,
-                                        name)
-                        instanceof AccessDecision.Allowed;
+            case OPEN -> decision(image, client, operation, type, name) instanceof AccessDecision.Allowed;
         };
     }
 
-    private boolean isSuper(ClientIdentity client) {
-        return fixed.isSuper(client.principalName());
+    private static AccessDecision decision(
+            AccessImage image, ClientIdentity client, Operation operation, ResourceType type, String name) {
+        return image.decisions()
+                .check(client.principalName(), client.claimedRoles(), host(client), operation, type, name);
     }
 
     private static ClientRules rules(AccessImage image, ClientIdentity client) {

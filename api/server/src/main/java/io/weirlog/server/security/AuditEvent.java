@@ -26,6 +26,9 @@ record AuditEvent(
         line.addProperty("time", time.toString());
         line.addProperty("event", name);
         line.addProperty("user", client.principalName());
+        if (client.hasAdminToken()) {
+            line.addProperty("admin_token", true);
+        }
         line.addProperty("address", client.peerHost());
         if (!client.clientId().isEmpty()) {
             line.addProperty("client_id", client.clientId());

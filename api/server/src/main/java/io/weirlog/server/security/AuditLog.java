@@ -7,6 +7,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.Loggers;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.LoginMethod;
 import io.weirlog.server.security.AuditBudget.Kind;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.ChangeOwnPasswordRequest;
@@ -123,8 +124,9 @@ public final class AuditLog implements AutoCloseable {
         if (!(client.principal() instanceof ClientIdentity.Principal.User user)) {
             return;
         }
-        var method = user.method();
-        var values = List.of(method.name(), client.peerHost(), client.listener());
+        // Readers of the trail know the admin token as a `token`. The field `admin_token` tells the two apart.
+        var method = client.hasAdminToken() ? LoginMethod.TOKEN : user.method();
+        var values = List.of(user.method().name(), client.peerHost(), client.listener());
         merge(new AuditShare.Key(Kind.LOGIN, LOGIN_INTERVAL, values), event("login", "login", client, 0, line -> {
             line.addProperty("what", "log in");
             line.addProperty("method", method.name().toLowerCase(Locale.ROOT));

@@ -4,7 +4,6 @@ import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
-import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
@@ -14,19 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Authenticates clients against the users and tokens in the metadata and the configuration.
 public final class BrokerAuthenticator implements Authenticator {
-    /// Who shows the token of `auth.admin.token.file`.
+    /// The name of clients with the token in `auth.admin.token.file`. A stored user may have the same name.
     public static final String ADMIN = "admin";
-
-    private static final Logger LOG = LoggerFactory.getLogger(BrokerAuthenticator.class);
-    private static final String RESERVED = "only the token in auth.admin.token.file stands for '" + ADMIN
-            + "': give the user another name, or put it into auth.super.users";
 
     private static final ScramKeys HASH = new ScramKeys(ScramMechanism.SCRAM_SHA_256.keyBytes());
     /// As much as the headers of a call may have.
@@ -36,7 +28,6 @@ public final class BrokerAuthenticator implements Authenticator {
     private final Supplier<AccessImage> access;
     private final Clock clock;
     private final Optional<Supplier<SecretBytes>> adminToken;
-    private final AtomicBoolean warnedOfAdmin = new AtomicBoolean();
     private final KnownPasswords known;
     private final PlainPasswords plain;
     private final SessionTokens sessions;
@@ -84,19 +75,17 @@ public final class BrokerAuthenticator implements Authenticator {
 
     @Override
     public ScramExchange scram(ScramMechanism mechanism) {
-        return new ScramServer(mechanism, known, this::checkStoredName);
+        return new ScramServer(mechanism, known);
     }
 
     @Override
     public Login password(String user, char[] password) throws LoginRefused {
-        var login = plain.check(user, password);
-        checkStoredName(user);
-        return login;
+        return plain.check(user, password);
     }
 
     /// Whether the password is right, if that is known without much work.
     public Optional<Login> knownPassword(String user, char[] password) {
-        return isReserved(user) && config.mode() == AuthMode.ON ? Optional.empty() : plain.remembered(user, password);
+        return plain.remembered(user, password);
     }
 
     /// Returns whether the password is wrong, if that is known without much work. It is only for `auth.mode=off`,
@@ -124,11 +113,11 @@ public final class BrokerAuthenticator implements Authenticator {
                     + " characters: let its issuer put fewer groups or claims into it");
         }
         if (bearer.startsWith(SessionTokens.PREFIX)) {
-            return stored(sessions.check(bearer));
+            return sessions.check(bearer);
         }
         var hash = hash(bearer);
         if (adminToken().filter(own -> own.isEqualTo(hash)).isPresent()) {
-            return new Login(new Principal.User(ADMIN, LoginMethod.TOKEN), Optional.empty());
+            return new Login(new Principal.User(ADMIN, LoginMethod.ADMIN_TOKEN), Optional.empty());
         }
         if (isJwt(bearer)) {
             if (config.oidc().isEmpty()) {
@@ -138,48 +127,20 @@ public final class BrokerAuthenticator implements Authenticator {
             checkName(login.user().name());
             return login;
         }
-        return stored(access.get()
+        return access.get()
                 .token(AccessToken.idOf(hash))
                 .filter(token ->
                         token.sha256().isEqualTo(hash) && clock.instant().isBefore(token.expiresAt()))
                 .map(token ->
                         new Login(new Principal.User(token.user(), LoginMethod.TOKEN), Optional.of(token.expiresAt())))
-                .orElseThrow(BrokerAuthenticator::unknownToken));
+                .orElseThrow(BrokerAuthenticator::unknownToken);
     }
 
-    private Login stored(Login login) throws LoginRefused {
-        checkStoredName(login.user().name());
-        return login;
-    }
-
-    /// Validates the name of a password or token that the metadata hold. Version 0.2.0 accepted a stored `admin`, so
-    /// its clients are served with a warning until rights are enforced.
-    private void checkStoredName(String user) throws LoginRefused {
-        if (config.mode() == AuthMode.ON) {
-            checkName(user);
-        } else if (isReserved(user) && !warnedOfAdmin.getAndSet(true)) {
-            LOG.warn(
-                    "a stored password or token of '{}' is in use, and auth.mode=on will refuse it: {}",
-                    ADMIN,
-                    RESERVED);
-        }
-    }
-
-    /// Returns why no password or token may be created for this name; empty if they may.
-    public Optional<String> newNameProblem(String user) {
-        return config.mode() != AuthMode.OFF && isReserved(user) ? Optional.of(RESERVED) : Optional.empty();
-    }
-
-    private boolean isReserved(String user) {
-        return adminToken.isPresent()
-                && user.equals(ADMIN)
-                && !config.superUsers().contains(ADMIN);
-    }
-
-    /// Whoever names users elsewhere makes nobody a super user by that, unless the configuration has the name.
+    /// Keeps a provider or a certificate authority from naming `admin`, whose producer ids and tokens it would share.
     private void checkName(String user) throws LoginRefused {
-        if (isReserved(user)) {
-            throw new LoginRefused(RESERVED);
+        if (adminToken.isPresent() && user.equals(ADMIN) && !config.superUsers().contains(ADMIN)) {
+            throw new LoginRefused("with auth.admin.token.file, no certificate or OpenID token stands for '" + ADMIN
+                    + "': give the user another name, or put it into auth.super.users");
         }
     }
 

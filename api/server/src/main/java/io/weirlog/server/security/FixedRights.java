@@ -5,13 +5,18 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.request.ClientIdentity;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /// What no rule changes: super users may do everything, and nobody else reads the cluster's own topics.
 ///
 /// @param superUsers of this broker's configuration
-public record FixedRights(Set<String> superUsers, Supplier<MetadataImage> metadata) {
+/// @param hasAdminToken whether `auth.admin.token.file` is set
+public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplier<MetadataImage> metadata) {
+    /// Version 0.2.0, which runs below this level, makes a super user of every login named `admin`.
+    private static final int ADMIN_NAME_SAFE_LEVEL = 3;
+
     public enum Result {
         ALLOWED,
         DENIED,
@@ -23,13 +28,39 @@ public record FixedRights(Set<String> superUsers, Supplier<MetadataImage> metada
         superUsers = Set.copyOf(superUsers);
     }
 
-    /// Whoever has proved nothing is none, whatever the configuration says.
-    public boolean isSuper(String principal) {
-        return superUsers.contains(principal) && !principal.equals(ClientIdentity.ANONYMOUS);
+    public boolean isSuper(ClientIdentity client) {
+        return client.hasAdminToken() || isListed(client.principalName());
     }
 
-    public Result verdict(String principal, Operation operation, ResourceType type, String name) {
-        if (isSuper(principal)) {
+    /// Answers a question about a name, and must not authorize a client. The name `admin` means the stored user if
+    /// there is one, and otherwise the admin token.
+    public boolean explainsAsSuper(String name) {
+        return isListed(name) || meansAdminToken(name);
+    }
+
+    /// Returns why no password or token may be created for this name; empty if they may.
+    public Optional<String> newNameProblem(String name) {
+        return metadata.get().featureLevel() < ADMIN_NAME_SAFE_LEVEL && !isListed(name) && meansAdminToken(name)
+                ? Optional.of("a node of version 0.2.0 would take a user '" + name + "' for a super user:"
+                        + " run `weirlog cluster upgrade` first, or put the name into auth.super.users")
+                : Optional.empty();
+    }
+
+    /// A client without a login is no super user, whatever the configuration says.
+    private boolean isListed(String name) {
+        return superUsers.contains(name) && !name.equals(ClientIdentity.ANONYMOUS);
+    }
+
+    private boolean meansAdminToken(String name) {
+        var access = metadata.get().access();
+        return hasAdminToken
+                && name.equals(BrokerAuthenticator.ADMIN)
+                && access.user(name).isEmpty()
+                && access.tokens(name).findAny().isEmpty();
+    }
+
+    public Result verdict(boolean isSuper, Operation operation, ResourceType type, String name) {
+        if (isSuper) {
             return Result.ALLOWED;
         }
         // What is in them is of everybody.

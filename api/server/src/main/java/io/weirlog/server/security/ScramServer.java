@@ -33,7 +33,6 @@ final class ScramServer implements Authenticator.ScramExchange {
     private final ScramMechanism mechanism;
     private final ScramKeys keys;
     private final KnownPasswords passwords;
-    private final NameCheck names;
     private @Nullable Begun begun;
     private boolean over;
     private Optional<ScramProof> proof = Optional.empty();
@@ -47,13 +46,7 @@ final class ScramServer implements Authenticator.ScramExchange {
         }
     }
 
-    /// May refuse a user who has proved the password.
-    interface NameCheck {
-        void check(String user) throws LoginRefused;
-    }
-
-    ScramServer(ScramMechanism mechanism, KnownPasswords passwords, NameCheck names) {
-        this.names = names;
+    ScramServer(ScramMechanism mechanism, KnownPasswords passwords) {
         this.mechanism = mechanism;
         this.keys = new ScramKeys(mechanism.keyBytes());
         this.passwords = passwords;
@@ -115,7 +108,6 @@ final class ScramServer implements Authenticator.ScramExchange {
                 || !former.known().real()) {
             throw passwords.refusal(former.user());
         }
-        names.check(former.user());
         proof = Optional.of(new ScramProof(former.user(), mechanism, SecretBytes.of(clientKey)));
         return "v="
                 + Base64.getEncoder()

@@ -472,7 +472,8 @@ class NodeConfigLoaderTest {
                 Optional.empty(),
                 CertificateRule.parseAll("DEFAULT"),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                false);
         return new NodeConfig.Network(
                 host,
                 port,

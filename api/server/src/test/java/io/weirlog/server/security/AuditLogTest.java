@@ -62,7 +62,8 @@ class AuditLogTest {
     });
     private final AclAuthorizer authorizer = new AclAuthorizer(
             AuthMode.OBSERVE,
-            new FixedRights(Set.of(), () -> MetadataImage.EMPTY),
+            false,
+            new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
             () -> AccessImage.EMPTY,
             new DenialRecorder(new SimpleMeterRegistry(), log));
 

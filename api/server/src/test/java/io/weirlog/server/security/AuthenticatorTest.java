@@ -55,7 +55,8 @@ class AuthenticatorTest {
                 Optional.empty(),
                 CertificateRule.parseAll(certificateRules),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                false);
         return new BrokerAuthenticator(
                 config, () -> image, clock, Optional.of(() -> SecretBytes.of(BrokerAuthenticator.hash("root"))));
     }

@@ -55,7 +55,11 @@ class ProducerOwnersTest {
     void anEncodedBatchOfAnotherOwnerIsRefused(@TempDir Path folder) throws Exception {
         var refusals = new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()));
         var authorizer = new AclAuthorizer(
-                AuthMode.ON, new FixedRights(Set.of(), () -> MetadataImage.EMPTY), () -> AccessImage.EMPTY, refusals);
+                AuthMode.ON,
+                false,
+                new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
+                () -> AccessImage.EMPTY,
+                refusals);
         var memory = new RequestMemory(10_000, 5_000);
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF))) {
             var appends = led.appends(memory, 1L << 40, OpenTransactions.NONE, authorizer);

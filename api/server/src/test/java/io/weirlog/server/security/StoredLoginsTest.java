@@ -1,9 +1,11 @@
 package io.weirlog.server.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
@@ -13,26 +15,32 @@ import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.CertificateRule;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.request.ClientIdentity;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
 /// Logins by credentials that Kafka's tools, or an older version, have stored.
 class StoredLoginsTest {
     private static final String ADMIN = BrokerAuthenticator.ADMIN;
+    private static final FixedRights UNLISTED = new FixedRights(Set.of(), true, () -> MetadataImage.EMPTY);
+    private static final FixedRights LISTED = new FixedRights(Set.of(ADMIN), true, () -> MetadataImage.EMPTY);
 
     private AccessImage image = AccessImage.EMPTY;
 
-    private BrokerAuthenticator authenticator(AuthMode mode, Set<String> superUsers) {
+    private BrokerAuthenticator authenticator() {
         var config = new NodeConfig.Auth(
-                mode, superUsers, Optional.empty(), CertificateRule.parseAll("DEFAULT"), List.of(), Optional.empty());
+                AuthMode.ON,
+                Set.of(),
+                Optional.empty(),
+                CertificateRule.parseAll("DEFAULT"),
+                List.of(),
+                Optional.empty(),
+                false);
         return new BrokerAuthenticator(
                 config,
                 () -> image,
@@ -55,52 +63,44 @@ class StoredLoginsTest {
         return exchange.proof().orElseThrow();
     }
 
-    /// Returns the ways in which the stored user `admin` can log in.
-    private List<String> loginsOfAdmin(BrokerAuthenticator authenticator) throws Exception {
+    /// Logs the stored user `admin` in, in each way.
+    private List<Authenticator.Login> loginsOfAdmin(BrokerAuthenticator authenticator) throws Exception {
         store(ADMIN, "secret", "secret");
         var hash = SecretBytes.of(BrokerAuthenticator.hash("stored"));
         image = image.evolve(new AccessEvent.TokenCreated(
                 new AccessToken(ADMIN, hash, Instant.now().plusSeconds(600), "")));
-        // A broker that does not reserve the name may have begun the session.
-        var other = authenticator(AuthMode.OFF, Set.of());
-        var session = other.sessions().begin(exchange(other), image).token();
-        var ways = new TreeMap<String, Callable<?>>(Map.of(
-                "plain", () -> authenticator.password(ADMIN, "secret".toCharArray()),
-                "scram", () -> exchange(authenticator),
-                "session", () -> authenticator.token(session),
-                "token", () -> authenticator.token("stored")));
-        var accepted = new ArrayList<String>();
-        for (var way : ways.entrySet()) {
-            try {
-                way.getValue().call();
-                accepted.add(way.getKey());
-            } catch (LoginRefused refused) {
-                assertTrue(String.valueOf(refused.getMessage()).contains("auth.super.users"), refused::toString);
-            }
+        var session =
+                authenticator.sessions().begin(exchange(authenticator), image).token();
+        return List.of(
+                authenticator.password(ADMIN, "secret".toCharArray()),
+                authenticator.knownPassword(ADMIN, "secret".toCharArray()).orElseThrow(),
+                authenticator.token(session),
+                authenticator.token("stored"));
+    }
+
+    @Test
+    void aStoredAdminIsASuperUserOnlyIfItIsListed() throws Exception {
+        var authenticator = authenticator();
+        var client = ClientIdentity.at("client", Optional.empty());
+        for (var login : loginsOfAdmin(authenticator)) {
+            assertFalse(UNLISTED.isSuper(client.provedToBe(login.user())), login::toString);
+            assertTrue(LISTED.isSuper(client.provedToBe(login.user())), login::toString);
         }
-        assertEquals(
-                accepted.contains("plain"),
-                authenticator.knownPassword(ADMIN, "secret".toCharArray()).isPresent());
-        return accepted;
+        assertFalse(UNLISTED.isSuper(client.provedToBe(ADMIN)), "a name that another node has forwarded");
+        assertTrue(
+                UNLISTED.isSuper(client.provedToBe(authenticator.token("root").user())));
     }
 
     @Test
-    void onlyTheConfiguredTokenStandsForAdmin() throws Exception {
-        var authenticator = authenticator(AuthMode.ON, Set.of());
-        assertEquals(List.of(), loginsOfAdmin(authenticator));
-        assertEquals(ADMIN, authenticator.token("root").user().name());
-    }
-
-    @Test
-    void aStoredAdminLogsInIfItIsListedOrNothingIsEnforced() throws Exception {
-        var all = List.of("plain", "scram", "session", "token");
-        assertEquals(all, loginsOfAdmin(authenticator(AuthMode.ON, Set.of(ADMIN))));
-        assertEquals(all, loginsOfAdmin(authenticator(AuthMode.OBSERVE, Set.of())));
+    void noAdminIsCreatedWhileAnOlderNodeCouldMakeItASuperUser() {
+        assertTrue(UNLISTED.newNameProblem(ADMIN).isPresent());
+        assertEquals(Optional.empty(), UNLISTED.newNameProblem("ann"));
+        assertEquals(Optional.empty(), LISTED.newNameProblem(ADMIN));
     }
 
     @Test
     void aPlainPasswordMayBeThatOfEitherMechanism() throws Exception {
-        var authenticator = authenticator(AuthMode.ON, Set.of());
+        var authenticator = authenticator();
         store("ann", "one", "two");
         assertEquals(
                 "ann", authenticator.password("ann", "two".toCharArray()).user().name());

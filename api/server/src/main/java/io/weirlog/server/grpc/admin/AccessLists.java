@@ -186,7 +186,7 @@ final class AccessLists {
     /// @param request one that can be explained
     static FixedRights.Result verdict(FixedRights fixed, ExplainAccessRequest request) {
         return fixed.verdict(
-                request.getPrincipal(),
+                fixed.explainsAsSuper(request.getPrincipal()),
                 AccessTranslation.operation(request.getOperation()),
                 AccessTranslation.resourceType(request.getResourceType()),
                 request.getResource());

@@ -79,7 +79,7 @@ final class AccessProposals {
         var author = RequestOrigin.current().client();
         if (!force
                 && access.authorizer().isOn()
-                && !access.fixed().isSuper(author.principalName())
+                && !access.fixed().isSuper(author)
                 && LockoutCheck.follows(metadata.image(), change, author)) {
             throw new ProblemException(Problems.problem(
                     Status.Code.FAILED_PRECONDITION,

@@ -6,8 +6,6 @@ import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.metadata.access.ResourcePattern;
-import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.NewTopic;
@@ -141,7 +139,7 @@ public final class AdminApi {
     private ListTopicConfigsResponse listTopicConfigs() {
         var answer = ListTopicConfigsResponse.newBuilder();
         // They are this broker's configuration, and the values of most topics.
-        var showsDefaults = CallRights.current().seesConfigs(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
+        var showsDefaults = CallRights.current().seesSettings();
         for (var key : TopicConfigs.keys().values()) {
             if (key.since() <= topics.image().featureLevel()) {
                 answer.addConfigsBuilder()

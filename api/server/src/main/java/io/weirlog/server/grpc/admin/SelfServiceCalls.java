@@ -58,7 +58,7 @@ final class SelfServiceCalls {
         return WhoAmIResponse.newBuilder()
                 .setUser(client.principalName())
                 .addAllRoles(image.access().roles().of(client.principalName(), client.claimedRoles()))
-                .setSuperUser(fixed.isSuper(client.principalName()))
+                .setSuperUser(fixed.isSuper(client))
                 .setMetadataIndex(image.index())
                 .build();
     }
@@ -156,7 +156,7 @@ final class SelfServiceCalls {
                         Status.Code.UNAUTHENTICATED,
                         ErrorReason.ERROR_REASON_LOGIN_EXPIRED,
                         "this needs a login by password within the last minute: log in again"));
-            case TOKEN, OPENID, CERTIFICATE, FORWARDED -> throw needsPassword();
+            case TOKEN, ADMIN_TOKEN, OPENID, CERTIFICATE, FORWARDED -> throw needsPassword();
         };
     }
 
@@ -168,7 +168,7 @@ final class SelfServiceCalls {
     private String tokenOwner() {
         var user = caller();
         var isExternal = switch (user.method()) {
-            case PASSWORD, SESSION, TOKEN -> false;
+            case PASSWORD, SESSION, TOKEN, ADMIN_TOKEN -> false;
             case OPENID, CERTIFICATE, FORWARDED -> true;
         };
         if (isExternal && metadata.image().access().user(user.name()).isPresent()) {

@@ -1,7 +1,6 @@
 package io.weirlog.server.grpc.admin;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -41,7 +40,7 @@ final class TopicDescriptions {
                 .skip(skip)
                 .limit(max)
                 .forEach(partition -> description.addPartitions(describe(topic, partition)));
-        if (!rights.seesConfigs(ResourceType.TOPIC, topic.name())) {
+        if (!rights.seesTopicConfigs(topic.name())) {
             return description.build();
         }
         for (var config : TopicConfigs.effective(topic.configs()).entries()) {

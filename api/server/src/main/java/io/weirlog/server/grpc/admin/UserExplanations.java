@@ -23,7 +23,10 @@ record UserExplanations(FixedRights fixed) {
         try {
             return user.getOperation() == AclOperation.ACL_OPERATION_UNSPECIFIED
                     ? AccessCauses.explainUser(
-                            image.access(), user.getPrincipal(), fixed.isSuper(user.getPrincipal()), Instant.now())
+                            image.access(),
+                            user.getPrincipal(),
+                            fixed.explainsAsSuper(user.getPrincipal()),
+                            Instant.now())
                     : access(user, image);
         } catch (IllegalArgumentException e) {
             throw ProblemException.invalid(String.valueOf(e.getMessage()));

@@ -26,9 +26,7 @@ import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import java.time.Clock;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /// Who clients are, and what they may do, for all ports of a node.
@@ -64,26 +62,22 @@ public final class AccessControl implements AutoCloseable {
         var clock = Clock.systemUTC();
         var authenticator =
                 new BrokerAuthenticator(config, () -> metadata.image().access(), clock, tokens.admin());
-        var fixed = new FixedRights(superUsers(config), metadata::image);
+        var fixed = new FixedRights(config.superUsers(), config.adminTokenFile().isPresent(), metadata::image);
         if (config.mode() == AuthMode.OFF) {
             return new AccessControl(authenticator, tokens, fixed, Optional.empty());
         }
         var auditLog = new AuditLog(clock);
         auditLog.start();
         var authorizer = new AclAuthorizer(
-                config.mode(), fixed, () -> metadata.image().access(), new DenialRecorder(registry, auditLog));
+                config.mode(),
+                config.strictTopicConfigs(),
+                fixed,
+                () -> metadata.image().access(),
+                new DenialRecorder(registry, auditLog));
         var open = new AuthorizedStreams(authenticator, authorizer, clock);
         var interceptor = new AuthInterceptor(authenticator, authorizer, metadata::image, open, auditLog, executor);
         return new AccessControl(
                 authenticator, tokens, fixed, Optional.of(new Enforced(authorizer, open, interceptor, auditLog)));
-    }
-
-    private static Set<String> superUsers(NodeConfig.Auth config) {
-        var users = new HashSet<>(config.superUsers());
-        if (config.adminTokenFile().isPresent()) {
-            users.add(BrokerAuthenticator.ADMIN);
-        }
-        return users;
     }
 
     /// Fails if nobody has said what a method of these services takes.
@@ -105,7 +99,7 @@ public final class AccessControl implements AutoCloseable {
 
     /// Returns why no password or token may be created for this name; empty if they may.
     public Optional<String> newNameProblem(String user) {
-        return authenticator.newNameProblem(user);
+        return enforced.flatMap(_ -> fixed.newNameProblem(user));
     }
 
     /// What the rules do not decide.

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.auth;
 
 import io.grpc.Context;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AccessProblems;
@@ -55,9 +56,20 @@ public final class CallRights {
                 .orElse(true);
     }
 
-    /// Whether the client may see the configs of a topic, or of the cluster.
-    public boolean seesConfigs(ResourceType type, String name) {
-        return caller.map(by -> by.authorizer().permits(by.origin().client(), Operation.DESCRIBE_CONFIGS, type, name))
+    /// Whether a topic's description, which the call is allowed to return, includes the configs.
+    public boolean seesTopicConfigs(String topic) {
+        return caller.map(by -> by.authorizer().showsTopicConfigs(by.origin().client(), topic))
+                .orElse(true);
+    }
+
+    /// Whether the client may see the cluster's settings.
+    public boolean seesSettings() {
+        return caller.map(by -> by.authorizer()
+                        .permits(
+                                by.origin().client(),
+                                Operation.DESCRIBE_CONFIGS,
+                                ResourceType.CLUSTER,
+                                ResourcePattern.CLUSTER_NAME))
                 .orElse(true);
     }
 

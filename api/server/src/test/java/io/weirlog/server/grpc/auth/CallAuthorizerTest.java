@@ -43,7 +43,8 @@ class CallAuthorizerTest {
         var auditLog = new AuditLog(Clock.systemUTC());
         var authorizer = new AclAuthorizer(
                 AuthMode.ON,
-                new FixedRights(Set.of(), () -> MetadataImage.EMPTY),
+                false,
+                new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
                 () -> {
                     looks++;
                     return access;

@@ -75,7 +75,8 @@ class ChangingRulesTest {
     private static AclAuthorizer authorizer(Supplier<AccessImage> access) {
         return new AclAuthorizer(
                 AuthMode.ON,
-                new FixedRights(Set.of(), () -> MetadataImage.EMPTY),
+                false,
+                new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
                 access,
                 new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(CLOCK)));
     }
@@ -87,7 +88,8 @@ class ChangingRulesTest {
                 Optional.empty(),
                 CertificateRule.parseAll("DEFAULT"),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                false);
         return new BrokerAuthenticator(config, access, CLOCK, Optional.empty());
     }
 

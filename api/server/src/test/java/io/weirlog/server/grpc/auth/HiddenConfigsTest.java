@@ -1,12 +1,16 @@
 package io.weirlog.server.grpc.auth;
 
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALL;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_CREATE;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CreatePartitionsRequest;
@@ -94,5 +98,60 @@ class HiddenConfigsTest {
                 Callers.rule("allowed", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_CLUSTER, "cluster"));
         var shown = shown("allowed");
         assertFalse(shown.containsValue(false), shown::toString);
+    }
+
+    /// Creates a topic, and a user of the same name who may read it. Returns that user's authorization.
+    private static String reader(Callers node, String name) {
+        AdminServiceGrpc.newBlockingStub(node.admin())
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName(name)
+                        .setPartitions(1)
+                        .build());
+        node.allow(Callers.rule(name, ACL_OPERATION_READ, ACL_RESOURCE_TYPE_TOPIC, name));
+        return "Bearer " + node.token(name);
+    }
+
+    private static boolean seesConfigs(Callers node, String authorization, String topic) throws Exception {
+        boolean shown = AdminServiceGrpc.newBlockingStub(node.showing(authorization))
+                        .describeTopic(
+                                DescribeTopicRequest.newBuilder().setName(topic).build())
+                        .getTopic()
+                        .getConfigsCount()
+                > 0;
+        assertEquals(
+                shown,
+                node.http("/v1/topics/" + topic, authorization, "").body().contains("retention.ms"));
+        return shown;
+    }
+
+    @Test
+    void aReaderSeesThemUntilItsRoleIsDenied() throws Exception {
+        var reader = reader(node, "read");
+        assertTrue(seesConfigs(node, reader, "read"));
+        var rule = Callers.rule("", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_TOPIC, "*");
+        node.grant("guests", "read", rule.toBuilder().setDeny(true).build());
+        assertFalse(seesConfigs(node, reader, "read"));
+    }
+
+    @Test
+    void aCreatorSeesThoseOfItsNewTopic() {
+        node.allow(Callers.rule("creator", ACL_OPERATION_CREATE, ACL_RESOURCE_TYPE_TOPIC, "new"));
+        var created = AdminServiceGrpc.newBlockingStub(node.as("creator"))
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName("new")
+                        .setPartitions(1)
+                        .build());
+        assertTrue(created.getTopic().getConfigsCount() > 0);
+    }
+
+    @Test
+    void aStrictNodeDemandsTheRight(@TempDir Path other) throws Exception {
+        var setup = Callers.setup(other, "on").with(ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
+        try (var strict = new Callers(setup.start())) {
+            var reader = reader(strict, "read");
+            assertFalse(seesConfigs(strict, reader, "read"));
+            strict.allow(Callers.rule("read", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_TOPIC, "read"));
+            assertTrue(seesConfigs(strict, reader, "read"));
+        }
     }
 }

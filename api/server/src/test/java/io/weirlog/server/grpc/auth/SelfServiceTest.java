@@ -168,8 +168,8 @@ class SelfServiceTest {
         var verifier = Callers.verifier("secret");
         var users = AccessImage.EMPTY.evolve(new AccessEvent.UserChanged(
                 new UserCredentials("old", AccessTranslation.credentials(List.of(verifier)))));
-        var config =
-                new NodeConfig.Auth(AuthMode.ON, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty());
+        var config = new NodeConfig.Auth(
+                AuthMode.ON, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty(), false);
         var earlier = new BrokerAuthenticator(
                 config, () -> users, Clock.offset(Clock.systemUTC(), Duration.ofMinutes(-2)), Optional.empty());
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, "old", "secret", "abc");
@@ -244,13 +244,5 @@ class SelfServiceTest {
         }
         long entries = ida.whoAmI(WhoAmIRequest.getDefaultInstance()).getMetadataIndex() - first.getMetadataIndex();
         assertTrue(entries < rounds, entries + " new entries");
-    }
-
-    @Test
-    void nobodyGivesTheNameAdminACredential() {
-        assertEquals(ERROR_REASON_INVALID_CREDENTIALS, Callers.refusal(() -> node.token(BrokerAuthenticator.ADMIN)));
-        assertEquals(
-                ERROR_REASON_INVALID_CREDENTIALS,
-                Callers.refusal(() -> node.withPassword(BrokerAuthenticator.ADMIN, "admin")));
     }
 }
