@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 /// say `@Needs(Tool.RELEASED_VERSION)`.
 public enum Released {
     V0_1_0("0.1.0", 1, "ea31cc417fc996dcd1271a1b05b0cd9d1f086dca"),
-    V0_2_0("0.2.0", 2, "75b2a80d09fa4b8a27bb8a427fca66be75dbca12");
+    V0_2_0("0.2.0", 2, "75b2a80d09fa4b8a27bb8a427fca66be75dbca12"),
+    V0_3_0("0.3.0", 3, "18fa311e0c9982af037424e65bcfb9c5d96b9009");
 
     /// The release that works in one cluster with this version.
-    public static final Released LATEST = V0_2_0;
+    public static final Released LATEST = V0_3_0;
 
     private static final long BUILD_SECONDS = TimeUnit.MINUTES.toSeconds(20);
 

@@ -46,7 +46,7 @@ class ClientApiTest {
         var options = new JarArchiveComparatorOptions();
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
         var differences = new JarArchiveComparator(options)
-                .compare(archives(Released.LATEST.files(), "released"), archives(Repository.ROOT, "today"));
+                .compare(archives(Released.V0_2_0.files(), "released"), archives(Repository.ROOT, "today"));
         var compared = differences.stream()
                 .filter(type -> type.getOldClass().isPresent() && isForPrograms(type))
                 .map(JApiClass::getFullyQualifiedName)

@@ -58,7 +58,7 @@ class KeptDataTest {
     }
 
     static Stream<Arguments> clusters() {
-        return Stream.of(Released.values())
+        return Stream.of(Released.V0_1_0, Released.V0_2_0)
                 .flatMap(release -> Stream.of(Arguments.of(release, 1), Arguments.of(release, 3)));
     }
 

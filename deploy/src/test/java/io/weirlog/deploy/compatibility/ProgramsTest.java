@@ -56,7 +56,7 @@ class ProgramsTest {
     private String address;
 
     Released release() {
-        return Released.LATEST;
+        return Released.V0_2_0;
     }
 
     @BeforeAll

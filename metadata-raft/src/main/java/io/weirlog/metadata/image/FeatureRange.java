@@ -11,8 +11,8 @@ public record FeatureRange(int min, int max) {
     /// What nodes that do not say otherwise can do.
     public static final FeatureRange FIRST = new FeatureRange(FIRST_LEVEL, FIRST_LEVEL);
 
-    /// What this version can do. Each release has a level of its own: 1 is 0.1.0, 2 is 0.2.0 and 3 is 0.3.0.
-    public static final FeatureRange SUPPORTED = new FeatureRange(FIRST_LEVEL, 3);
+    /// What this version can do. Each release has a level of its own: 1 is 0.1.0, 2 is 0.2.0, and so on.
+    public static final FeatureRange SUPPORTED = new FeatureRange(FIRST_LEVEL, 4);
 
     public boolean includes(int level) {
         return min <= level && level <= max;

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataCommand.FinalizeFeatureLevel;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.core.RandomCommands;
+import io.weirlog.metadata.core.RandomOperations;
 import io.weirlog.metadata.image.FeatureRange;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -21,8 +23,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
@@ -43,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// ```
 class RecordedHistoriesTest {
     private static final int HISTORIES = 100;
-    private static final int COMMANDS = 100;
+    private static final int COMMANDS = 150;
 
     /// All levels but this version's own.
     static IntStream releasedLevels() {
@@ -71,6 +76,21 @@ class RecordedHistoriesTest {
         }
     }
 
+    /// A rule that no history reaches could change unnoticed after the next release.
+    @Test
+    void aRecordingHasEveryKindOfCommandAndEvent() throws IOException {
+        var missing = new HashSet<Class<?>>();
+        for (var kind : List.of(MetadataCommand.class, MetadataEvent.class)) {
+            missing.addAll(List.of(kind.getPermittedSubclasses()));
+        }
+        for (int seed = 0; seed < HISTORIES && !missing.isEmpty(); seed++) {
+            var outcome = new Outcome();
+            var _ = history(new RandomOperations(seed), FeatureRange.SUPPORTED.max(), true, outcome);
+            missing.removeIf(kind -> outcome.accepted.stream().anyMatch(kind::isAssignableFrom));
+        }
+        assertEquals(Set.of(), missing);
+    }
+
     /// Writes such a file with what this version decides up to a level:
     /// `-Dweirlog.record=FILE -Dweirlog.record.level=LEVEL`.
     @Test
@@ -83,7 +103,7 @@ class RecordedHistoriesTest {
             int written = 0;
             for (int seed = 0; written < HISTORIES; seed++) {
                 // Every other history reaches the level on its way, with the state that the lower levels have left.
-                var history = history(new RandomCommands(seed), level, written % 2 == 0);
+                var history = history(new RandomOperations(seed), level, written % 2 == 0, new Outcome());
                 if (history.isPresent()) {
                     file.write(history.get());
                     written++;
@@ -93,11 +113,10 @@ class RecordedHistoriesTest {
     }
 
     /// Returns the bytes of a history, or empty if it does not reach the level.
-    private static Optional<byte[]> history(RandomCommands commands, int level, boolean beginsAtLevel)
-            throws IOException {
+    private static Optional<byte[]> history(
+            RandomOperations commands, int level, boolean beginsAtLevel, Outcome outcome) throws IOException {
         var history = new ByteArrayOutputStream();
         var file = new DataOutputStream(history);
-        var outcome = new Outcome();
         file.writeInt(COMMANDS);
         for (int i = 0; i < COMMANDS; i++) {
             var command = i == 0 && beginsAtLevel
@@ -118,11 +137,19 @@ class RecordedHistoriesTest {
     /// Everything that a history of commands leads to.
     private static final class Outcome {
         private final MessageDigest digest = sha256();
+
+        /// The kinds of commands that were not refused, and of their events.
+        private final Set<Class<?>> accepted = new HashSet<>();
+
         private MetadataState state = MetadataState.EMPTY;
 
         void apply(MetadataCommand command) {
             Applied applied = MetadataMachine.apply(state, state.index() + 1, command);
             state = applied.state();
+            if (!(applied.reply() instanceof MetadataReply.Rejected)) {
+                accepted.add(command.getClass());
+                applied.events().forEach(event -> accepted.add(event.getClass()));
+            }
             applied.events()
                     .forEach(event -> digest.update(EventCodec.record(event).toByteArray()));
             digest.update(ReplyCodec.encode(applied.reply()));

@@ -25,6 +25,28 @@ class FeatureTest {
                         Feature.TRANSACTIONS,
                         Feature.ACCESS),
                 featuresOf(2));
+        assertEquals(
+                List.of(
+                        Feature.TRANSACTIONAL_ID_DELETION,
+                        Feature.REQUEST_IDS_PER_USER,
+                        Feature.CAPACITY_QUOTAS,
+                        Feature.ROLES,
+                        Feature.SELF_SERVICE,
+                        Feature.NEGATIVE_OFFSETS,
+                        Feature.LENIENT_CONFIGS,
+                        Feature.LARGE_BATCHES,
+                        Feature.DIRECTORY_GENERATIONS,
+                        Feature.JOURNAL,
+                        Feature.LATE_REGISTRATIONS_ARE_REFUSED,
+                        Feature.UNCLEAN_ELECTIONS_ARE_RECORDED,
+                        Feature.DRAINS_ARE_CANCELLED_IN_THE_LOG,
+                        Feature.SETTINGS,
+                        Feature.CORDONS,
+                        Feature.REBALANCING,
+                        Feature.QUEUES,
+                        Feature.ARCHIVE,
+                        Feature.DELETED_TOPICS_ARE_REMEMBERED),
+                featuresOf(3));
     }
 
     @Test

@@ -181,26 +181,26 @@ class ClusterCommandsTest {
     @Test
     void theFeatureLevelRisesOnlyToWhatAllNodesSupport() {
         var text = done("cluster info");
-        assertTrue(text.contains("it works at feature level 3"), text);
+        assertTrue(text.contains("it works at feature level 4"), text);
         var info = json("cluster info -o json");
-        assertEquals(3, info.get("feature_level").getAsInt());
+        assertEquals(4, info.get("feature_level").getAsInt());
         for (var role : List.of("brokers", "controllers")) {
             var node = info.getAsJsonArray(role).get(0).getAsJsonObject();
             assertEquals(BuildInfo.VERSION, node.get("version").getAsString(), role);
         }
         assertEquals(
-                "the cluster works at feature level 3 already, the highest that all nodes support",
+                "the cluster works at feature level 4 already, the highest that all nodes support",
                 done("cluster upgrade"));
         assertEquals(
-                "{\"feature_level_before\":3,\"feature_level\":3,\"dry_run\":true,\"nodes\":[{\"node_id\":1,\"version\":\""
-                        + BuildInfo.VERSION + "\",\"feature_level_max\":3}],\"newer_levels\":[]}",
-                done("cluster upgrade --dry-run --level 3 -o json"));
+                "{\"feature_level_before\":4,\"feature_level\":4,\"dry_run\":true,\"nodes\":[{\"node_id\":1,\"version\":\""
+                        + BuildInfo.VERSION + "\",\"feature_level_max\":4}],\"newer_levels\":[]}",
+                done("cluster upgrade --dry-run --level 4 -o json"));
         assertEquals(
                 Console.failure(
                         1,
-                        "broker 1 supports feature level 1 to 3, not 4: upgrade or unregister it; "
-                                + "controller 1 supports feature level 1 to 3, not 4: upgrade or unregister it"),
-                run("cluster upgrade --level 4 --yes"));
+                        "broker 1 supports feature level 1 to 4, not 5: upgrade or unregister it; "
+                                + "controller 1 supports feature level 1 to 4, not 5: upgrade or unregister it"),
+                run("cluster upgrade --level 5 --yes"));
     }
 
     @Test

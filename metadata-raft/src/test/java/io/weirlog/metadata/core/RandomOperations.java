@@ -1,0 +1,214 @@
+package io.weirlog.metadata.core;
+
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.CordonAction;
+import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.RebalanceRequest;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.RebalanceImage;
+import io.weirlog.metadata.image.RebalanceImage.State;
+import io.weirlog.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+
+/// Mixes [RandomCommands] with the commands that the model of [MachineModelTest] does not follow: those for settings,
+/// cordons, generations, rebalances and the archive.
+public final class RandomOperations {
+    private static final List<String> PREFIXES = List.of("own", "own", "old", "..");
+    private static final List<String> KEYS = List.of("logging.level", "scrub.interval", "no\nkey");
+    private static final Map<String, String> ARCHIVED = Map.of("remote.storage.enable", "true");
+    private static final List<Map<String, String>> CONFIGS = List.of(
+            ARCHIVED,
+            Map.of("remote.storage.enable", "false"),
+            Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"),
+            Map.of("local.retention.bytes", "0"),
+            Map.of("local.retention.ms", "-1"),
+            Map.of("cleanup.policy", "compact"),
+            Map.of("cleanup.policy", "delete"),
+            Map.of("retention.queue", "mail"));
+
+    private final RandomCommands commands;
+    private final Random random;
+
+    public RandomOperations(long seed) {
+        this.commands = new RandomCommands(seed);
+        this.random = new Random(~seed);
+    }
+
+    public MetadataCommand next(MetadataState state) {
+        if (state.brokers().isEmpty() || random.nextInt(5) < 3) {
+            return commands.next(state);
+        }
+        var id = new RequestId(uuid());
+        if (state.featureLevel() < FeatureRange.SUPPORTED.max() && random.nextInt(8) == 0) {
+            return new MetadataCommand.FinalizeFeatureLevel(id, state.featureLevel() + 1);
+        }
+        var broker = any(state.brokers().values());
+        return switch (random.nextInt(12)) {
+            case 0 -> settings(id, state.index());
+            case 1, 2, 3 -> aboutBroker(id, broker, state);
+            case 4, 5 -> new MetadataCommand.AlterRebalance(id, rebalance(broker.id(), state));
+            case 6, 7 -> new MetadataCommand.AlterArchive(id, archive(state));
+            default ->
+                state.topics().byNames().isEmpty()
+                        ? new MetadataCommand.CreateTopic(id, newTopic(any(CONFIGS)))
+                        : aboutTopic(id, any(state.topics().byNames()));
+        };
+    }
+
+    private MetadataCommand settings(RequestId id, long nowMillis) {
+        return new MetadataCommand.AlterSettings(
+                id,
+                random.nextBoolean() ? Optional.empty() : Optional.of(new BrokerId(random.nextInt(6))),
+                random.nextInt(4) == 0 ? Map.of() : Map.of(any(KEYS), "value-" + random.nextInt(3)),
+                Set.copyOf(some(KEYS)),
+                perhaps(nowMillis + random.nextInt(50)),
+                nowMillis);
+    }
+
+    private MetadataCommand aboutBroker(RequestId id, BrokerImage broker, MetadataState state) {
+        var epoch = random.nextInt(8) == 0 ? new BrokerEpoch(0) : broker.epoch();
+        var directory = any(broker.directories());
+        return switch (random.nextInt(8)) {
+            case 0 -> new MetadataCommand.CancelDrain(id, broker.id(), epoch);
+            case 1 ->
+                new MetadataCommand.FenceBrokers(
+                        id,
+                        some(state.brokers().values()).stream()
+                                .map(one -> new MetadataCommand.BrokerLife(one.id(), one.epoch()))
+                                .toList());
+            case 2, 3 ->
+                new MetadataCommand.AlterCordon(
+                        id, broker.id(), any(List.of(CordonAction.values())), some(broker.directories()));
+            case 4, 5 -> new MetadataCommand.RecordGeneration(id, broker.id(), epoch, directory, random.nextLong(1, 9));
+            default ->
+                new MetadataCommand.RegisterBroker(
+                        id,
+                        broker.id(),
+                        uuid(),
+                        broker.rack(),
+                        broker.endpoints(),
+                        false,
+                        Optional.of(epoch),
+                        broker.directories(),
+                        broker.features(),
+                        Optional.empty(),
+                        Map.of(directory, random.nextLong(1, 9)),
+                        perhaps(random.nextLong(state.index() + 1)));
+        };
+    }
+
+    private RebalanceRequest rebalance(BrokerId broker, MetadataState state) {
+        var active = state.rebalance().filter(RebalanceImage::isActive);
+        if (random.nextInt(5) == 0) {
+            return new RebalanceRequest.ChangeState(any(List.of(State.RUNNING, State.PAUSED, State.CANCELLED)));
+        }
+        if (active.isEmpty() || random.nextInt(8) == 0) {
+            return new RebalanceRequest.Start(new RebalanceImage.Goal(
+                    some(List.of(broker)), any(List.of("", "a full disk")), state.index(), perhaps(500)));
+        }
+        var moves = new ArrayList<>(some(active.get().inFlight()));
+        for (var topic : state.topics().byNames()) {
+            var partition = any(topic.partitions());
+            var target = new ArrayList<>(partition.replicas());
+            target.set(0, broker);
+            moves.add(new RebalanceImage.Move(
+                    new TopicPartition(topic.id(), partition.partition()), partition.replicas(), target, 1_000, 10));
+        }
+        var next = random.nextInt(4) == 0 ? any(List.of(State.values())) : State.RUNNING;
+        return new RebalanceRequest.Advance(active.get().with(next, RebalanceImage.Progress.NONE, moves));
+    }
+
+    private ArchiveRequest archive(MetadataState state) {
+        var deleted = state.archives().deleted();
+        if (!deleted.isEmpty() && random.nextBoolean()) {
+            return new ArchiveRequest.UndeleteTopic(
+                    newTopic(ARCHIVED), any(deleted).topic().id());
+        }
+        return switch (state.archives().prefix().isEmpty() ? 0 : random.nextInt(6)) {
+            case 0 -> new ArchiveRequest.Claim(any(PREFIXES));
+            case 1 -> new ArchiveRequest.Adopt(any(PREFIXES));
+            case 2 -> new ArchiveRequest.Forget(random.nextLong(state.index() + 1));
+            default ->
+                new ArchiveRequest.RestoreTopic(
+                        newTopic(ARCHIVED),
+                        new TopicId(new UUID(8, random.nextInt(4))),
+                        Map.of(0, head(any(List.of("own", "old", "older")), new LeaderEpoch(2), 7)),
+                        new LeaderEpoch(3),
+                        random.nextInt(5_000));
+        };
+    }
+
+    private MetadataCommand aboutTopic(RequestId id, TopicImage topic) {
+        var image = any(topic.partitions());
+        var partition = new TopicPartition(topic.id(), image.partition());
+        var epoch = random.nextInt(8) == 0 ? image.leaderEpoch().next() : image.leaderEpoch();
+        long version = topic.archiveHead(image.partition())
+                .filter(_ -> random.nextInt(8) != 0)
+                .map(ArchiveHead::version)
+                .orElse(ArchiveHead.NO_VERSION);
+        return switch (random.nextInt(9)) {
+            case 0 ->
+                new MetadataCommand.ElectLeaders(
+                        id, ElectionKind.UNCLEAN, List.of(partition), Map.of(partition, any(image.replicas())));
+            case 1, 2, 3 ->
+                new MetadataCommand.AlterTopicConfigs(
+                        id, new TopicRef.ById(topic.id()), random.nextBoolean() ? ARCHIVED : any(CONFIGS), Set.of());
+            case 4, 5 ->
+                new MetadataCommand.AlterArchive(
+                        id,
+                        new ArchiveRequest.AdvanceStart(
+                                partition, epoch, new Offset(random.nextInt(20)), Optional.of(epoch)));
+            default ->
+                new MetadataCommand.AlterArchive(
+                        id,
+                        new ArchiveRequest.Commit(
+                                List.of(new ArchiveRequest.HeadChange(partition, epoch, head("own", epoch, version)))));
+        };
+    }
+
+    private ArchiveHead head(String prefix, LeaderEpoch epoch, long version) {
+        var end = new Offset(random.nextInt(1, 30));
+        var contents = new ArchiveHead.Contents(prefix + "/manifest", 100, 2, end, 100, 1);
+        return new ArchiveHead(Offset.ZERO, end, Optional.of(epoch), version, Optional.of(contents));
+    }
+
+    private NewTopic newTopic(Map<String, String> configs) {
+        return new NewTopic(any(List.of("a", "b", "orders")), new TopicId(uuid()), 2, random.nextInt(1, 3), configs);
+    }
+
+    private UUID uuid() {
+        return new UUID(random.nextLong(), random.nextLong());
+    }
+
+    private OptionalLong perhaps(long value) {
+        return random.nextBoolean() ? OptionalLong.of(value) : OptionalLong.empty();
+    }
+
+    private <T> List<T> some(Collection<T> items) {
+        return items.stream().filter(_ -> random.nextInt(3) == 0).toList();
+    }
+
+    private <T> T any(Collection<T> items) {
+        return List.copyOf(items).get(random.nextInt(items.size()));
+    }
+}
