@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2016  # The dollars are those of awk.
-# Sourced by ./check: what the test reports say, those that are newer than the file $1.
+# Sourced by ./check and .ci/: reads test reports. Most functions take those that are newer than the file $1.
 
 weirlog_test_reports() {
     started=$1
@@ -19,13 +19,16 @@ weirlog_name_repeated() { # prints a line for each test that failed at first and
         }' | sort
 }
 
-weirlog_name_skipped() { # prints a line for each test that was skipped, with the reason
-    weirlog_test_reports "$1" awk '
+weirlog_name_skipped() { # prints each skipped test with the reason; reads reports of Surefire or of JUnit's launcher
+    awk '
         /<testcase / { test = $0 }
         /<skipped/ {
             name = test; sub(/.* name="/, "", name); sub(/".*/, "", name)
             class = test; sub(/.* classname="/, "", class); sub(/".*/, "", class); sub(/.*\./, "", class)
-            reason = $0; if (!sub(/.*<skipped message="/, "", reason)) reason = "no reason given"; sub(/".*/, "", reason)
+            reason = $0
+            if (sub(/.*<skipped message="/, "", reason)) sub(/".*/, "", reason)
+            else if (sub(/.*<!\[CDATA\[([a-z0-9.]+TestAbortedException: )?/, "", reason)) sub(/\]\]>.*/, "", reason)
+            else reason = "no reason given"
             gsub(/&quot;/, "\"", reason); gsub(/&apos;/, "\047", reason); gsub(/&amp;/, "\\&", reason)
             print "skipped " class (name == "" || name == class ? "" : "." name) ": " reason
         }' | sort
@@ -51,4 +54,14 @@ weirlog_count_tests() { # prints "N passed, M failed, K skipped"
         }
         { tests += count("tests"); failed += count("failures") + count("errors"); skipped += count("skipped") }
         END { printf "%d passed, %d failed, %d skipped\n", tests - failed - skipped, failed, skipped }'
+}
+
+weirlog_commit() { # prints the commit of the checkout, with "-dirty" if files have changed since
+    git describe --always --dirty --exclude='*' 2>/dev/null || echo unknown
+}
+
+# Prints a line of a ledger, with tabs between its fields: the class $1, its result $2, its seconds $3, its number of
+# passed tests $4, the commit, the time, and a field for each line that it reads, which names a skipped test.
+weirlog_record() {
+    printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$@" "$(weirlog_commit)" "$(date -u +%FT%TZ)" "$(tr '\t\n' ' \t')"
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Sourced by ./check and .ci/: finds test classes. Each function prints paths of source files, from the root of the
-# checkout, in an order that is the same on every machine.
+# Sourced by ./check and .ci/: chooses test classes and seeds. A class is the path of its source file from the root of
+# the checkout. Lists have an order that is the same on every machine.
 
 weirlog_test_files() { # prints all test classes
     find . \( -name target -o -name node_modules -o -name .git \) -prune -o \
@@ -18,4 +18,16 @@ weirlog_part() { # prints part $1 of $2; long classes are dealt first, so that e
 
 weirlog_modules_of() { # prints the modules of the paths that it reads, separated by commas
     sed 's#/src/test/java/.*##' | LC_ALL=C sort -u | paste -s -d, -
+}
+
+# Succeeds if the class $1 may run beside another. Tests of real processes may measure time, and the simulators use all
+# processors.
+weirlog_shares_the_machine() {
+    case $1 in
+    deploy/* | bench/* | api/coordinator/* | api/simulation/*) grep -q '^@Tag("side-by-side")' "$1" ;;
+    esac
+}
+
+weirlog_seed_of_the_day() { # prints the first of the million seeds that belong to today, in UTC
+    date -u +%Y%m%d000000
 }

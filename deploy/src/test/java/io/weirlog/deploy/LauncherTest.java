@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The launcher in a repository of its own, whose Maven only puts the jars of this build in their place.
 class LauncherTest {
+    private static final long TRAINING_SECONDS_MAX = 400;
     private static final String FIRST_BUILD = "weirlog: building (first use, about a minute) ...";
     private static final String LATER_BUILD = "weirlog: building (sources have changed) ...";
     private static final String BUILT =
@@ -201,7 +202,7 @@ class LauncherTest {
         var builder = Run.weirlogBuilder("--version");
         builder.environment().put("WEIRLOG_HOME", home.toString());
         builder.environment().put("WEIRLOG_TRAIN", "first");
-        assertVersion(Run.of(builder).success(TrainedBuild.TRAINING_SECONDS_MAX).getLast());
+        assertVersion(Run.of(builder).success(TRAINING_SECONDS_MAX).getLast());
         try (var files = Files.list(home)) {
             assertEquals(
                     1,

@@ -60,7 +60,7 @@ class CheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "all", "lint", "sim", "format"})
+    @ValueSource(strings = {"", "build", "lint", "sim", "format"})
     void itFailsIfMavenDoes(String task) throws Exception {
         checkout.write("broken", "");
         assertEquals(1, checkout.run("./check " + task).exitCode());
@@ -70,8 +70,7 @@ class CheckTest {
     void thePartsHaveEachClassOnceAndShareTheLongOnes() throws Exception {
         var all = new ArrayList<String>();
         for (var part = 1; part <= 2; part++) {
-            checkout.run("./check all --part " + part + "/2").success();
-            assertTrue(arguments().contains(BOTH_TIERS));
+            checkout.run("./check --part " + part + "/2").success();
             var included = checkout.lines("included");
             assertTrue(included.contains("p/ATest.java") ^ included.contains("p/DTest.java"), included::toString);
             all.addAll(included);
@@ -95,6 +94,24 @@ class CheckTest {
         }
     }
 
+    @Test
+    void theSimulatorGetsItsArgumentsAndHasTheLastWord() throws Exception {
+        checkout.simulator("echo \"$*\"; exit 1");
+        var run = checkout.run("./check sim --from 7 -Dx=y --minutes 3 -o");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.lines().getLast().matches(".* -Dx=y -cp .*Sweeps --from 7 --minutes 3"), run.output());
+    }
+
+    @Test
+    void theSimulatorBeginsWithTheSeedOfTheDay() throws Exception {
+        checkout.simulator("echo \"$*\" | sed 's/.*Sweeps //'");
+        checkout.program("jdk/bin/date", "echo \"$*\" | sed 's/-u +%Y%m%d/20270131/'");
+        assertEquals(
+                List.of("--from 20270131000000 --seeds 5"),
+                checkout.run("./check sim --seeds 5").success());
+        assertEquals(List.of("--seed 5"), checkout.run("./check sim --seed 5").success());
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -102,7 +119,11 @@ class CheckTest {
                 "-pl nowhere",
                 "-pl log CTest",
                 "-pl",
-                "--part 1/2",
+                "--part 1/2 ATest",
+                "--anew",
+                "all --minutes soon",
+                "sim --from today",
+                "sim --disks 5",
                 "all --part 3/2",
                 "all --part 0/2",
                 "all --part 9/9",

@@ -41,6 +41,13 @@ record Checkout(Path root) {
         Files.setPosixFilePermissions(root.resolve(path), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
+    /// Lays out a build of the simulator, whose JVM is this script.
+    void simulator(String shell) throws IOException {
+        write("api/simulation/target/class-path", "");
+        write("api/simulation/target/test-classes/Sweeps.class", "");
+        program("jdk/bin/java", shell);
+    }
+
     /// Returns the path of the new class.
     String testClass(String module, String name, String... tags) throws IOException {
         var text = new StringBuilder();

@@ -1,49 +1,20 @@
 package io.weirlog.deploy.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.deploy.Run;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
-/// How continuous integration orders and runs the long tests.
+/// The order of the long tests, and how `./check all` runs them.
+@Tag("long")
 @Tag("side-by-side")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts of .ci are for Linux")
-class LongTierTest {
-    /// `BrokenTest` always fails, `FlakyTest` the first time. `LeftTest` and `RightTest` end only when both have begun.
-    private static final String JUNIT = """
-        for argument; do class=${argument##*.}; done
-        echo "begins $class" >>events
-        case $class in
-        BrokenTest) echo 'expected 1'; exit 1 ;;
-        FlakyTest) [ "$(grep -c FlakyTest events)" -gt 1 ] || exit 1 ;;
-        EndlessTest) exec tail -f /dev/null ;;
-        LeftTest | RightTest) until grep -q LeftTest events && grep -q RightTest events; do sleep 0.01; done ;;
-        esac
-        echo "ends $class" >>events
-        echo '[         3 tests successful      ]'
-        """;
-
-    private Checkout checkout = new Checkout(Path.of(""));
-
-    @BeforeEach
-    void layOut(@TempDir Path folder) throws IOException {
-        checkout = Checkout.in(folder);
-        checkout.program(".ci/junit", JUNIT);
-        checkout.program("jdk/bin/git", "[ \"$1\" = diff ] && cat changed");
-    }
-
+class LongTierTest extends StandIns {
     @Test
     void fourRunsInARowReachEveryClassIfEachRunsAQuarter() throws Exception {
         var all = new HashSet<String>();
@@ -54,7 +25,7 @@ class LongTierTest {
         var reached = new HashSet<String>();
         var first = new HashSet<String>();
         for (var run = 0; run < 8; run++) {
-            var order = order(run);
+            var order = order("rotation", run);
             assertEquals(all.size(), order.size());
             reached.addAll(order.subList(0, 2));
             first.add(order.getFirst());
@@ -64,64 +35,83 @@ class LongTierTest {
     }
 
     @Test
-    void changedModulesAndChangedClassesOfDeployComeFirst() throws Exception {
+    void changedModulesAndChangedClassesOfDeployCountAsChanged() throws Exception {
         var ofModule = checkout.testClass("api/server", "ATest", "long");
         var touched = checkout.testClass("deploy", "BTest", "long");
         checkout.testClass("deploy", "CTest", "long");
         checkout.testClass("api/cli", "DTest", "long");
         checkout.write("changed", "api/server/src/main/java/Node.java\n" + touched + "\n");
-        for (var run = 0; run < 4; run++) {
-            assertEquals(Set.of(ofModule, touched), Set.copyOf(order(run).subList(0, 2)));
-        }
+        assertEquals(Set.of(ofModule, touched), Set.copyOf(order("changed", 1)));
     }
 
     @Test
     void classesOfRealProcessesRunAloneUnlessTheySayOtherwise() throws Exception {
-        var run = runAll(
-                Instant.now().plusSeconds(3600),
+        var files = List.of(
                 checkout.testClass("deploy", "LeftTest", "side-by-side"),
                 checkout.testClass("api/server", "RightTest"),
                 checkout.testClass("deploy", "AloneTest"),
                 checkout.testClass("deploy", "LastTest", "side-by-side"));
-        assertEquals("long tier: 4 of 4 classes passed, 0 failed", run.success().getLast());
+        checkout.run(".ci/long results 9999999999")
+                .input(String.join("\n", files) + "\n")
+                .success();
         assertEquals(
                 List.of("begins AloneTest", "ends AloneTest", "begins LastTest", "ends LastTest"),
                 checkout.lines("events").subList(4, 8));
     }
 
     @Test
-    void aClassThatFailsTwiceFailsTheRunAndOneThatPassesWhenRepeatedIsNamed() throws Exception {
-        var run = runAll(
-                Instant.now().plusSeconds(3600),
-                checkout.testClass("deploy", "BrokenTest"),
-                checkout.testClass("deploy", "FlakyTest"));
-        assertEquals(1, run.exitCode());
-        var expected = List.of("expected 1", "passed only when repeated: FlakyTest", "long tier: FAILED: BrokenTest");
-        assertTrue(run.lines().containsAll(expected), run.output());
+    void aRunContinuesUntilEverythingHasPassedAndThenBeginsAnew() throws Exception {
+        for (var name : List.of("BrokenTest", "FlakyTest", "SkippedTest")) {
+            checkout.testClass("deploy", name, "long");
+        }
+        checkout.write("commit", "aaa");
+        assertEnds(3, "./check all --minutes 0", "not run: BrokenTest FlakyTest SkippedTest", "all: NOT FINISHED");
+        assertEquals(List.of("build"), begun());
+
+        assertEnds(1, "./check all", "expected 1", "FAILED: BrokenTest", "passed only when repeated: FlakyTest");
+        assertEquals(List.of("BrokenTest", "BrokenTest", "FlakyTest", "FlakyTest", "SkippedTest"), begun());
+
+        checkout.write("mended", "");
+        checkout.write("commit", "bbb");
+        checkout.testClass("deploy", "NewTest", "long");
+        assertEnds(
+                0,
+                "./check all",
+                "skipped SkippedTest.mounts(): needs root",
+                "SEVERAL commits: bbb (2) aaa (2)",
+                "earlier sitting: BrokenTest",
+                "3 of 4 classes passed with 9 tests, 0 failed, 1 skipped",
+                "all: passed");
+        assertEquals(List.of("build", "NewTest", "BrokenTest", "quick"), begun());
+
+        assertEnds(3, "./check all --minutes 0", "0 of 4 classes passed");
     }
 
     @Test
-    void noClassStartsWhenTheTimeIsOver() throws Exception {
-        var run = runAll(Instant.now(), checkout.testClass("deploy", "BrokenTest"));
-        assertEquals(
-                List.of("long tier: left to other runs: BrokenTest", "long tier: 0 of 1 classes passed, 0 failed"),
-                run.success());
+    void aRunIsUnfinishedWithoutItsQuickTierAndCanBeDiscarded() throws Exception {
+        checkout.testClass("log", "ATest", "long");
+        checkout.write("quick-tests", "");
+        assertEnds(1, "./check all", "1 of 1 classes passed", "all: FAILED");
+        assertEnds(3, "./check all --minutes 0", "1 of 1 classes passed", "quick tier: not run");
+        assertEnds(3, "./check all --minutes 0 --anew", "0 of 1 classes passed");
     }
 
     @Test
-    void aClassThatStillRunsAtTheEndIsStoppedAndNamed() throws Exception {
-        var startUntil = Instant.now().plusSeconds(3600).getEpochSecond();
-        var file = checkout.testClass("deploy", "EndlessTest");
-        var run = checkout.run(".ci/long " + startUntil + " 0").input(file + "\n");
-        assertTrue(run.success().contains("long tier: stopped without a result: EndlessTest"), run.output());
+    void aPartOrAModuleRunsOnlyItsClasses() throws Exception {
+        checkout.testClass("api/server", "ATest", "long");
+        checkout.testClass("log", "BTest", "long");
+        assertEnds(0, "./check all --part 2/2");
+        assertEnds(0, "./check all -pl api/server");
+        assertEquals(List.of("build", "BTest", "quick", "ATest", "quick"), begun());
     }
 
-    private List<String> order(int run) throws InterruptedException {
-        return checkout.run("GATE_RUN=" + run + " .ci/long-order").success();
+    @Test
+    void aClassThatExitsWithoutItsCountsFails() throws Exception {
+        checkout.testClass("log", "ExitingTest", "long");
+        assertEnds(1, "./check all", "FAILED: ExitingTest");
     }
 
-    private Run runAll(Instant until, String... files) {
-        var command = ".ci/long " + until.getEpochSecond() + " " + until.getEpochSecond();
-        return checkout.run(command).input(String.join("\n", files) + "\n");
+    private List<String> order(String kind, int run) throws InterruptedException {
+        return checkout.run("GATE_RUN=" + run + " .ci/long-order " + kind).success();
     }
 }

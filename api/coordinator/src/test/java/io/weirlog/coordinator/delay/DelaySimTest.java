@@ -5,19 +5,32 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.Seeds;
 import java.time.Duration;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class DelaySimTest {
-    private static final int SEEDS = Integer.getInteger("weirlog.delay.seeds", 100);
+    private static final int SEEDS = Integer.getInteger("weirlog.delay.seeds", 2_000);
+    private static final int QUICK_SEEDS = 100;
 
     @Test
     void eachRecordArrivesOnceAndNeverEarly() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        run(QUICK_SEEDS);
+    }
+
+    @Test
+    @Tag("long")
+    void eachRecordArrivesOnceAndNeverEarlyWithAllSeeds() {
+        run(SEEDS);
+    }
+
+    private static void run(int seeds) {
+        for (long seed : Seeds.first(seeds).toArray()) {
             assertDoesNotThrow(new DelaySim(seed, DelaySim.Bug.NONE)::runWithFaults, "seed " + seed);
         }
     }

@@ -3,6 +3,7 @@ package io.weirlog.coordinator.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,15 +13,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Runs groups under as many seeds as asked for, `-Dweirlog.groups.seeds=N`, from `-Dweirlog.groups.first=F` on; a seed
+/// Runs groups under as many seeds as asked for, `-Dweirlog.groups.seeds=N`, from `-Dweirlog.seeds.first=F` on; a seed
 /// that fails is printed, and fails again with `-Dweirlog.groups.seed=S`.
 class GroupSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.groups.seeds", 2_500);
     private static final int QUICK_SEEDS = 250;
     /// Seeds that once failed. 5121 (G4): a group with a static member that kept its member id did not become stable.
     private static final long[] FAILED_SEEDS = {5121};
-
-    private static final long FIRST = Long.getLong("weirlog.groups.first", 1);
 
     /// What became of one seed.
     private sealed interface Outcome {
@@ -37,7 +36,7 @@ class GroupSimTest {
     @Test
     @Tag("long")
     void promisesAreKeptAndGroupsComeToRestWithAllSeeds() {
-        runGroups(first(SEEDS));
+        runGroups(Seeds.first(SEEDS));
     }
 
     private void runGroups(LongStream seeds) {
@@ -66,7 +65,7 @@ class GroupSimTest {
     @Test
     @Tag("long")
     void classicGroupsComeToRestWithAllSeeds() {
-        runClassicGroups(first(SEEDS / 5));
+        runClassicGroups(Seeds.first(SEEDS / 5));
     }
 
     private void runClassicGroups(LongStream seeds) {
@@ -85,12 +84,8 @@ class GroupSimTest {
                         "refused: FENCED_MEMBER"));
     }
 
-    private static LongStream first(int count) {
-        return LongStream.range(FIRST, FIRST + count);
-    }
-
     private static LongStream withFailedSeeds(int count) {
-        return LongStream.concat(first(count), LongStream.of(FAILED_SEEDS));
+        return LongStream.concat(Seeds.first(count), LongStream.of(FAILED_SEEDS));
     }
 
     private static void run(LongStream seeds, boolean isClassic, List<String> mustHappen) {

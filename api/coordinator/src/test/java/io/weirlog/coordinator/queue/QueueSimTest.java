@@ -3,6 +3,7 @@ package io.weirlog.coordinator.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,10 @@ class QueueSimTest {
         }
         var failures = new ArrayList<String>();
         var coverage = new TreeMap<String, Long>();
-        for (long seed = 1; seed <= seeds && failures.size() < FAILURES_MAX; seed++) {
+        for (long seed : Seeds.first(seeds).toArray()) {
+            if (failures.size() == FAILURES_MAX) {
+                break;
+            }
             try {
                 new QueueSim(seed, Optional.empty(), false)
                         .run()
@@ -74,7 +78,7 @@ class QueueSimTest {
                 failures.add("%nseed %d: %.600s".formatted(seed, e));
             }
             if (seed % PROGRESS_SEEDS == 0) {
-                System.out.println(seed + " seeds, failures: " + failures);
+                System.out.println("up to seed " + seed + ", failures: " + failures);
             }
         }
         System.out.println(seeds + " seeds: " + coverage);

@@ -3,6 +3,7 @@ package io.weirlog.coordinator.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,13 +19,13 @@ class TransactionSimTest {
 
     @Test
     void promisesAreKept() {
-        run(LongStream.rangeClosed(1, 100));
+        run(Seeds.first(100));
     }
 
     @Test
     @Tag("long")
     void promisesAreKeptWithAllSeeds() {
-        run(LongStream.rangeClosed(1, SEEDS));
+        run(Seeds.first(SEEDS));
     }
 
     private void run(LongStream seeds) {

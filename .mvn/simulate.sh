@@ -1,0 +1,24 @@
+# shellcheck shell=sh
+# Sourced by ./check.
+
+# Runs the simulator's sweep with the arguments in the word $2. Further options -Dname=value go to the JVM. It runs a copy
+# of the build in the folder $1, so that Maven may build again meanwhile.
+# shellcheck disable=SC2086  # The sweep's arguments are split into words on purpose.
+weirlog_simulate() {
+    copy=$1/simulator sweep_arguments=$2
+    shift 2
+    for argument; do
+        shift
+        case $argument in -D*) set -- "$@" "$argument" ;; esac
+    done
+    cd api/simulation || return
+    mkdir "$copy"
+    (IFS=: && jars=$(cat target/class-path) && cp -R $jars target/test-classes "$copy")
+
+    # A sweep takes a third less time with huge pages, smaller objects and less inlining.
+    [ "$(uname)" != Linux ] || set -- -XX:+UseTransparentHugePages "$@"
+    "$JAVA_HOME/bin/java" -enableassertions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+        --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED -XX:+UseParallelGC -XX:+UseCompactObjectHeaders \
+        -XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 \
+        "$@" -cp "$copy/test-classes:$copy/*" io.weirlog.simulation.Sweeps $sweep_arguments
+}

@@ -1,0 +1,86 @@
+package io.weirlog.deploy.script;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/// `.ci/run` passes only if its tests have run and passed.
+@Tag("long")
+@Tag("side-by-side")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts of .ci are for Linux")
+class GateTest extends StandIns {
+    private static final int CLASSES_MIN = 8;
+
+    @BeforeEach
+    void layOutOneClassTooFew() throws IOException {
+        for (var step : List.of(
+                ".ci/install",
+                ".ci/without-tools",
+                "jdk/bin/shellcheck",
+                "jdk/bin/npm",
+                "api/python/lint",
+                "deploy/librdkafka/run")) {
+            checkout.program(step, "");
+        }
+        // A process of idle priority would starve beside other tests.
+        checkout.program("jdk/bin/chrt", "shift 2; exec \"$@\"");
+        checkout.simulator("echo '600 seeds'");
+        for (var i = 1; i < CLASSES_MIN; i++) {
+            checkout.testClass("log", "T" + i + "Test", "long");
+        }
+    }
+
+    @Test
+    void itPassesWithEnoughClassesAndNamesItsSeeds() throws Exception {
+        checkout.write("changed", checkout.testClass("log", "LastTest", "long"));
+        assertEnds(0, ".ci/run", "8 of 8 classes passed", "./check sim --from 20", "s: passed");
+        assertEquals(1, Collections.frequency(begun(), "LastTest"));
+    }
+
+    @Test
+    void tooFewClassesFailItAndSkippedOnesDoNotCount() throws Exception {
+        checkout.testClass("log", "SkippedTest", "long");
+        assertEnds(1, ".ci/run", "RAN TOO LITTLE", "FAILED: the long tier");
+    }
+
+    @Test
+    void aClassThatHangsFailsItAndIsNotRepeated() throws Exception {
+        checkout.testClass("log", "LastTest", "long");
+        checkout.testClass("log", "EndlessTest", "long");
+        assertEnds(1, "GATE_CLASS_SECONDS=5 .ci/run", "MISSED THE DEADLINE: EndlessTest", "8 of 9 classes passed");
+        assertEquals(1, Collections.frequency(begun(), "EndlessTest"));
+    }
+
+    @Test
+    void anotherStepThatHangsFailsIt() throws Exception {
+        checkout.program(".ci/without-tools", "exec tail -f /dev/null");
+        assertEnds(1, "GATE_MINUTES=0 .ci/run", "still running at the gate's end");
+    }
+
+    @Test
+    void aSweepWithoutASeedFailsIt() throws Exception {
+        checkout.testClass("log", "LastTest", "long");
+        checkout.simulator("echo '0 seeds'");
+        assertEnds(1, ".ci/run", "FAILED: only 0 seeds ran");
+    }
+
+    @Test
+    void aFailedSweepFailsIt() throws Exception {
+        checkout.testClass("log", "LastTest", "long");
+        checkout.simulator("echo '600 seeds'; exit 1");
+        assertEnds(1, ".ci/run", "FAILED: ./check sim --from");
+    }
+
+    @Test
+    void tooFewQuickTestsFailIt() throws Exception {
+        checkout.write("quick-tests", "12");
+        assertEnds(1, ".ci/run", "FAILED: only 12 quick tests ran");
+    }
+}
