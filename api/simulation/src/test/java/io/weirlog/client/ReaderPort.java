@@ -22,16 +22,14 @@ public final class ReaderPort {
     private static final int BUFFER_RECORDS = 20;
     private static final int BUFFER_BYTES = 4_000;
 
-    private final boolean older;
     private final ConsumerOptions options;
     private final CreditWindow credit = new CreditWindow(BUFFER_RECORDS, BUFFER_BYTES);
     private final Consumer<ConsumeRequest> requests;
     private Optional<PartitionReading> reading = Optional.empty();
 
-    /// @param older whether it acts as the consumer of 0.2.0: a credit for each message, and no `seeks_on_damage`
     /// @param requests what is to be sent over the present stream
-    public ReaderPort(String topic, int partition, boolean older, Consumer<ConsumeRequest> requests) {
-        this.older = older;
+    public ReaderPort(String topic, int partition, Consumer<ConsumeRequest> requests) {
+
         this.options = ConsumerOptions.builder()
                 .partition(topic, partition)
                 .bufferRecords(BUFFER_RECORDS)
@@ -49,7 +47,7 @@ public final class ReaderPort {
     public ConsumeInitial begin() {
         var initial = Subscription.initial(options, reading.stream().toList(), credit.open(), "consumer");
         reading.ifPresent(PartitionReading::requested);
-        return older ? initial.toBuilder().clearSeeksOnDamage().build() : initial;
+        return initial;
     }
 
     public void assigned(Assigned assigned) {
@@ -92,10 +90,7 @@ public final class ReaderPort {
     }
 
     private Optional<Credit> creditAfter(int records, int bytes) {
-        if (older) {
-            return Optional.of(
-                    Credit.newBuilder().setRecords(records).setBytes(bytes).build());
-        }
+
         credit.done(records, bytes);
         return credit.replenish();
     }

@@ -54,11 +54,11 @@ final class ArchiveBugPatches {
             case ARCHIVED_BY_FORMER_LEADER, LEADER_ENDS_BEFORE_ARCHIVE, LEADER_OF_OTHER_LINEAGE -> plan.unclean();
             case ARCHIVED_WITHOUT_ABORTS -> plan.transactions();
             case DELETED_BEFORE_FIRST_HEAD -> archive.switches();
-            case DELETED_TOPIC_SWEPT_AT_ONCE -> archive.deletesTopics();
+            case DELETED_TOPIC_SWEPT_AT_ONCE -> plan.has(Operation.TOPIC_RESTORES);
             case LOCAL_COPY_COUNTED_TWICE -> archive.retentionBytes().isPresent();
             case ARCHIVED_ON_FORMER_HEAD, BACKUP_MISSES_TOMBSTONES -> plan.compacted();
             case TAIL_COPIED_WITHOUT_PRODUCERS ->
-                !plan.compacted() && (plan.has(SimPlan.Fault.WIPE) || plan.has(SimPlan.Fault.REASSIGN));
+                !plan.compacted() && (plan.has(Fault.WIPE) || plan.has(Operation.BROKER_MOVES));
             default -> true;
         };
     }

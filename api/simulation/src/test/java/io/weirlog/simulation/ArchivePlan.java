@@ -5,31 +5,28 @@ import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.archive.UploadConfig;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 
-/// The archive of a run: the topic's retention, the sizes of uploads, and the faults of the store.
+/// The archive of a run: the topic's retention, and the sizes of uploads and of the cache.
 ///
 /// @param localBytes `local.retention.bytes`; empty: segments expire by their age, as soon as they are archived
 /// @param retentionMillis how long after the start of the run the first record expires
 /// @param switches whether `remote.storage.enable` is switched on and off
-/// @param deletesTopics whether another topic is created, deleted and restored
 record ArchivePlan(
         UploadConfig uploads,
         CacheConfig cache,
         OptionalInt localBytes,
         OptionalInt retentionBytes,
         OptionalInt retentionMillis,
-        boolean switches,
-        boolean deletesTopics,
-        List<SimStore.Trouble> troubles) {
+        boolean switches) {
 
-    /// @param expires whether the topic may have a retention
-    static ArchivePlan of(Random random, boolean expires, boolean hasDiskFaults) {
+    /// A compacted topic has no retention. The oracle of retention by time needs clocks that agree.
+    static ArchivePlan of(Random random, Set<Ingredient> ingredients) {
         var switches = random.nextInt(6) == 0;
-        var retention = expires && !switches ? random.nextInt(6) : -1;
+        var retention = !ingredients.contains(Workload.COMPACTION) && !switches ? random.nextInt(6) : -1;
         return new ArchivePlan(
                 new UploadConfig(
                         60 + random.nextInt(400),
@@ -47,10 +44,10 @@ record ArchivePlan(
                         600),
                 random.nextInt(3) > 0 ? OptionalInt.of(1 + random.nextInt(2_000)) : OptionalInt.empty(),
                 retention == 0 ? OptionalInt.of(2_000 + random.nextInt(4_000)) : OptionalInt.empty(),
-                retention == 1 ? OptionalInt.of(1_000 + random.nextInt(2_000)) : OptionalInt.empty(),
-                switches,
-                random.nextInt(5) == 0 && !hasDiskFaults,
-                List.copyOf(SimPlan.someOf(SimStore.Trouble.class, random, 2)));
+                retention == 1 && !ingredients.contains(Fault.CLOCK_STEP)
+                        ? OptionalInt.of(1_000 + random.nextInt(2_000))
+                        : OptionalInt.empty(),
+                switches);
     }
 
     Map<String, String> configs() {

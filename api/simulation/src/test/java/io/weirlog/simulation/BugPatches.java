@@ -2,10 +2,6 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.Durability;
 import io.weirlog.replication.core.Bug;
-import io.weirlog.simulation.SimPlan.DiskFault;
-import io.weirlog.simulation.SimPlan.Fault;
-import io.weirlog.simulation.SimPlan.LastFault;
-import io.weirlog.simulation.SimPlan.Loss;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -40,11 +36,6 @@ final class BugPatches {
                         .collect(Collectors.toMap(bug -> bug, BugPatches::of, (one, _) -> one, TreeMap::new)));
     }
 
-    /// Where a new search begins.
-    static long firstSeed(Bug bug) {
-        return ArchiveBugPatches.of(bug).isEmpty() ? 1 : SimPlan.FIRST_ARCHIVE_SEED;
-    }
-
     /// Whether a run of this kind can show the bug at all: others need not be tried.
     static boolean mayShow(Bug bug, SimPlan plan) {
         return switch (bug) {
@@ -53,22 +44,24 @@ final class BugPatches {
             case WIPED_DISK_KEEPS_IDENTITY -> plan.durability() == Durability.FSYNC && plan.has(Fault.WIPE);
             case CRASHED_REPLICAS_LEAVE ->
                 plan.durability() == Durability.FSYNC
-                        && (plan.lastFault() == LastFault.CRASH || plan.has(Fault.LOSSY_CRASH_OF_ALL));
+                        && (plan.has(Fault.LAST_CRASH) || plan.has(Fault.LOSSY_CRASH_OF_ALL));
             case FORGET_UNKNOWN_OUTCOME -> plan.has(Fault.LOST_PROPOSALS) && plan.inSyncMin() == 1;
             // The watermark has to stand still while the follower is away.
             case KEEP_ACKNOWLEDGEMENTS ->
                 plan.durability() == Durability.PAGE_CACHE
                         && plan.has(Fault.CRASH_AND_CUT)
                         && plan.inSyncMin() == plan.replicas()
-                        && plan.lagMillis() > 900;
-            case GRANTED_SET_COUNTS_AT_ONCE -> plan.has(Fault.MINIMUM);
+                        && plan.lagMillis() > plan.scaled(900);
+            case GRANTED_SET_COUNTS_AT_ONCE -> plan.has(Operation.CONFIG_CHANGES);
             case LET_GO_WITHIN_EPOCH, SNAPSHOT_TAKES_NOTHING_AWAY, UNLIMITED_MOVES_STAND_STILL ->
-                plan.has(Fault.REASSIGN);
+                plan.has(Operation.BROKER_MOVES);
+            case HUNG_LEADER_STAYS, HUNG_REPLICA_REJOINS, SLOW_ALIKE_LEAVE -> plan.has(Fault.HANGS);
+            case REPEATED_BATCH_TAKEN_FOR_SAFE, PRODUCERS_NOT_CUT -> plan.has(Workload.IDEMPOTENT_WRITES);
             case TOPICS_OF_OLD_INDEX -> plan.groups();
-            case DAMAGE_NOT_REPAIRED, DECODED_UNCHECKED, BASE_OFFSET_BELIEVED -> plan.has(DiskFault.BATCH_BITS);
-            case DAMAGE_FAILS_DIRECTORY -> plan.has(DiskFault.BATCH_BITS) || plan.has(DiskFault.READ_ERRORS);
-            case SHORT_LOG_TRUSTED -> plan.loss().isPresent() && !plan.has(Loss.OLDER_DISK);
-            case OLDER_DIRECTORY_TRUSTED -> plan.has(Loss.OLDER_DISK);
+            case DAMAGE_NOT_REPAIRED, DECODED_UNCHECKED, BASE_OFFSET_BELIEVED -> plan.has(Fault.BATCH_BITS);
+            case DAMAGE_FAILS_DIRECTORY -> plan.has(Fault.BATCH_BITS) || plan.has(Fault.READ_ERRORS);
+            case SHORT_LOG_TRUSTED -> !plan.among(Fault.LOSSES).isEmpty() && !plan.has(Fault.OLDER_DISK);
+            case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK);
             case TRANSACTION_BEGINS_UNCONFIRMED,
                     CONFIRMED_BEFORE_MARKER,
                     LATE_MARKER_ENDS_NEXT,
@@ -87,7 +80,7 @@ final class BugPatches {
             default ->
                 plan.archive()
                         .map(archive -> ArchiveBugPatches.mayShow(bug, plan, archive))
-                        .orElse(true);
+                        .orElseGet(() -> ArchiveBugPatches.of(bug).isEmpty());
         };
     }
 

@@ -36,7 +36,7 @@ final class ClusterOracle {
         this.writers = new WriterOracle(cluster);
         this.readers = new ReaderOracle(cluster);
         this.end = new EndOracle(cluster);
-        for (var i = 0; i < cluster.plan.partitions(); i++) {
+        for (var i = 0; i < SimPlan.PARTITIONS_MAX; i++) {
             truths.add(new PartitionTruth());
         }
     }

@@ -3,6 +3,9 @@ package io.weirlog.simulation;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -10,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /// One run: a cluster under load and faults, then at peace, with the oracle watching.
 public final class ClusterSim {
@@ -25,13 +31,10 @@ public final class ClusterSim {
     final SimController controller;
     final ClusterOracle oracle;
     final SimProducers producers;
-    final boolean hasJournals;
-    final SimReaders readers;
-    final SimLookups lookups;
-    final SimConsumers consumers;
+
     final SimGroups groups;
     final SimTransactions transactions;
-    final SimCommittedReaders committedReaders;
+
     final SimFaults faults;
     final SimLosses losses;
     final SimDamage damage;
@@ -41,37 +44,33 @@ public final class ClusterSim {
     /// Present if the archive is more than a backup of the topic.
     final Optional<ArchiveOracle> tier;
     private final List<SimNode> nodes = new ArrayList<>();
-    private final List<TopicPartition> partitionIds = new ArrayList<>();
+    /// A loop over it may wait, and a partition may be added meanwhile.
+    private final List<TopicPartition> partitionIds = new CopyOnWriteArrayList<>();
+
+    private final List<Activity> activities = new ArrayList<>();
     private boolean calm;
     private boolean atRest;
     private boolean anyWiped;
-    private boolean hadDiskFault;
+    private int firstLevel;
     private long lastStartMicros;
-
-    /// What a run shows.
-    ///
-    /// @param commandsMax to the controller within a second
-    record Result(long events, long virtualMicros, long traceHash, int commandsMax, Map<String, Long> coverage) {}
 
     ClusterSim(long seed, SimSwitches switches, Optional<PrintStream> story) {
         this.world = new SimWorld(seed, story);
         this.plan = SimPlan.of(seed);
-        this.hasJournals = SimPlan.hasJournals(seed);
+
         this.switches = switches;
         this.network = new SimNetwork(world, plan.nodes());
         this.metadata = new SimMetadata(world, switches, new MetadataWatch(this)::committed);
         this.controller = new SimController(this);
         this.oracle = new ClusterOracle(this);
         this.producers = new SimProducers(this);
-        this.readers = new SimReaders(this);
-        this.lookups = new SimLookups(this);
-        this.consumers = new SimConsumers(this);
+
         this.groups = new SimGroups(this);
         this.transactions = new SimTransactions(this);
-        this.committedReaders = new SimCommittedReaders(this);
+
         this.faults = new SimFaults(this);
         this.losses = new SimLosses(this);
-        this.damage = new SimDamage(this, seed);
+        this.damage = new SimDamage(this);
         this.hangs = new SimHangs(this);
         this.rot = new SimRot(this);
         this.archive = plan.archive().map(chosen -> new SimArchive(this, chosen));
@@ -82,11 +81,6 @@ public final class ClusterSim {
         for (var i = 1; i <= plan.nodes(); i++) {
             nodes.add(new SimNode(this, i));
         }
-    }
-
-    /// Whether `Consume` streams work as in 0.2.0. Fewer credits and bursts would change the runs of recorded seeds.
-    boolean hasOlderStreams() {
-        return !hasJournals;
     }
 
     SimNode node(int number) {
@@ -102,7 +96,12 @@ public final class ClusterSim {
     }
 
     PartitionImage latestPartition(TopicPartition id) {
-        return metadata.latest().topics().byId(TOPIC).orElseThrow().partitions().get(id.partition());
+        return metadata.latest()
+                .topics()
+                .byId(id.topicId())
+                .orElseThrow()
+                .partitions()
+                .get(id.partition());
     }
 
     /// Where a client goes that knows the metadata, and now and then one that does not.
@@ -115,27 +114,56 @@ public final class ClusterSim {
                 image.replicas().get(random.nextInt(image.replicas().size())).value());
     }
 
+    void partitionAdded(TopicPartition id) {
+        partitionIds.add(id);
+        activities.forEach(activity -> activity.startOn(id));
+    }
+
+    List<Activity> activities() {
+        return activities;
+    }
+
+    TopicPartition anyPartition(Random random) {
+        return partitionIds.get(random.nextInt(partitionIds.size()));
+    }
+
+    SimNode anyNode(Random random) {
+        return nodes.get(random.nextInt(nodes.size()));
+    }
+
+    /// Repeats an action after random pauses, until the faults end.
+    void untilCalm(Random random, long pauseMicrosMax, Runnable action) {
+        world.after(random.nextLong(pauseMicrosMax), () -> {
+            if (!calm) {
+                untilCalm(random, pauseMicrosMax, action);
+                action.run();
+            }
+        });
+    }
+
+    /// Proposes a change of the main topic, which may get lost.
+    void alterConfig(String key, Object value) {
+        metadata.propose(
+                new MetadataCommand.AlterTopicConfigs(
+                        metadata.newRequest(),
+                        new TopicRef.ByName(TOPIC_NAME),
+                        Map.of(key, value.toString()),
+                        Set.of()),
+                _ -> {});
+    }
+
     boolean isCalm() {
         return calm;
     }
 
     /// Whether logs may be damaged, so that the oracle has to read their files.
     boolean mayHaveDamage() {
-        return plan.isAboutDisks() && !atRest;
+        return !atRest && (plan.has(Fault.BATCH_BITS) || plan.has(Fault.OTHER_BITS));
     }
 
     /// From now on all that is known of a partition may be gone with the disks of one node.
     void wiped() {
         anyWiped = true;
-    }
-
-    void diskFault(String kind) {
-        hadDiskFault = true;
-        world.count("disk fault: " + kind);
-    }
-
-    boolean hadDiskFault() {
-        return hadDiskFault;
     }
 
     void nodeStarted() {
@@ -158,76 +186,47 @@ public final class ClusterSim {
 
     // The run.
 
-    Result run() {
+    void run() {
         LoggedErrors.during(world);
         try {
-            return play();
+            play();
         } finally {
             LoggedErrors.during(null);
         }
     }
 
     private void start() {
+        world.say(plan::toString);
+        activities.addAll(List.of(new SimReaders(this), new SimLookups(this), new SimConsumers(this)));
+        activities.addAll(List.of(faults, losses, damage, hangs, rot, new SimRivals(this), new SoundnessCheck(this)));
+        Stream.of(Operation.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
+        Stream.of(Workload.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
+        activities.add(new SimCommittedReaders(this));
         new SimSetUp(this).setUp();
+        firstLevel = metadata.latest().featureLevel();
         nodes.forEach(SimNode::start);
         controller.start();
-        producers.start();
-        readers.start();
-        lookups.start();
-        consumers.start();
-        groups.start();
-        transactions.start();
-        committedReaders.start();
-        losses.start();
-        world.after(plan.scaled(2_000_000), faults::next);
-        damage.start();
-        hangs.start();
-        rot.start();
-        archive.ifPresent(SimArchive::start);
+        activities.forEach(Activity::start);
+        partitionIds.forEach(id -> activities.forEach(activity -> activity.startOn(id)));
     }
 
-    private Result play() {
+    private void play() {
         start();
         while (world.runNext(plan.calmMicros())) {}
-        rot.end();
         calm = true;
         world.say(() -> "calm");
-        faults.end();
-        hangs.end();
-        archive.ifPresent(SimArchive::calm);
+        activities.forEach(Activity::calm);
         var rest = new SimRest(this);
         rest.restartWhereDisksFailed();
-        while (world.runNext(plan.calmMicros() + plan.scaled(2_000_000))) {}
-        if (plan.lastFault() != SimPlan.LastFault.NONE) {
-            new SimLastFault(this).endAllAndMissSome(plan.lastFault());
-        }
-        producers.stop();
-        readers.stop();
-        lookups.stop();
-        consumers.stop();
-        groups.stop();
-        transactions.stop();
-        archive.ifPresent(SimArchive::stop);
+        runFor(plan.scaled(2_000_000));
+        plan.among(Fault.LAST).forEach(new SimLastFault(this)::endAllAndMissSome);
+        activities.forEach(Activity::stop);
         rest.awaitRest();
         rest.checkThatNothingGoesOn();
         atRest = true;
-        for (var id : partitionIds) {
-            if (!isLeftWithoutReplicas(id)) {
-                oracle.end.checkEnd(id);
-            }
-        }
-        transactions.checkEnd();
-        archive.ifPresent(SimArchive::checkEnd);
+        partitionIds.stream().filter(id -> !isLeftWithoutReplicas(id)).forEach(oracle.end::checkEnd);
+        activities.forEach(Activity::check);
         hangs.checkAtRest(rest);
-        if (plan.isAboutDisks()) {
-            new SoundnessCheck(this).checkEnd();
-        }
-        return new Result(
-                world.events(),
-                world.nowMicros(),
-                world.traceHash(),
-                metadata.proposalsInSecondMax(),
-                world.coverage());
     }
 
     void runFor(long micros) {
@@ -236,14 +235,15 @@ public final class ClusterSim {
     }
 
     /// All complete replicas have lost records, by a crash, which only the page cache allows, or with their disks:
-    /// nobody leads then (R11).
+    /// nobody leads then (R11). At the first feature level every crash counts as a loss.
     boolean isLeftWithoutReplicas(TopicPartition id) {
-        return isLeftWithoutReplicas(latestPartition(id)) && !plan.unclean();
+        return isLeftWithoutReplicas(latestPartition(id))
+                && !(plan.unclean() && id.topicId().equals(TOPIC));
     }
 
     boolean isLeftWithoutReplicas(PartitionImage image) {
         return image.inSyncReplicas().isEmpty()
                 && image.eligibleLeaderReplicas().isEmpty()
-                && (anyWiped || plan.durability() == Durability.PAGE_CACHE);
+                && (anyWiped || firstLevel == FeatureRange.FIRST_LEVEL || plan.durability() == Durability.PAGE_CACHE);
     }
 }

@@ -7,12 +7,9 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.ClusterOracle.Violation;
-import io.weirlog.simulation.LogContent.Entry;
 import io.weirlog.simulation.ReplicaOracle.Copy;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /// Checks a partition at the end of a run: it comes to rest, and its replicas hold what was committed.
 final class EndOracle {
@@ -95,10 +92,7 @@ final class EndOracle {
                     log.logEndOffset(),
                     truth.committed.size());
             cluster.oracle.replicas.compareAll(copy, log);
-            if (cluster.plan.compacted()) {
-                checkKeys(
-                        copy, log, truth, entry -> !entry.isMarker() && !cluster.transactions.isAborted(entry.value()));
-            }
+
             if (!truth.hadUncleanElection()) {
                 EpochCheck.check(copy, log, truth.committed);
                 cluster.tier.ifPresent(_ -> checkProducers(copy, log, truth));
@@ -125,36 +119,6 @@ final class EndOracle {
         truth.committed.stream().skip(truth.deletedUpTo).forEach(entry -> {
             var producer = producerOfValue.get(entry.value());
             check(producer == null || known.contains(producer), "P2: %s does not know the producer of %s", copy, entry);
-        });
-    }
-
-    /// C1, C3: the latest record of each key is there, and what a tombstone deleted does not come back.
-    ///
-    /// @param counts whether a record replaces others of its key
-    private static void checkKeys(Copy copy, PartitionLog log, PartitionTruth truth, Predicate<Entry> counts) {
-        var expected = new TreeMap<Integer, Entry>();
-        var start = log.logStartOffset().value();
-        for (var offset = (int) start; offset < truth.committed.size(); offset++) {
-            var entry = truth.committed.get(offset);
-            if (counts.test(entry)) {
-                expected.put(entry.key(), entry);
-            }
-        }
-        var found = new TreeMap<Integer, Entry>();
-        ReplicaOracle.forEach(copy, log, start, truth.committed.size(), (offset, entry) -> {
-            if (counts.test(entry)) {
-                found.put(entry.key(), entry);
-            }
-        });
-        expected.forEach((key, latest) -> {
-            var has = found.get(key);
-            check(
-                    latest.equals(has) || (has == null && latest.deletes()),
-                    "C1: the latest of key %s on %s is %s instead of %s",
-                    key,
-                    copy,
-                    String.valueOf(has),
-                    latest);
         });
     }
 

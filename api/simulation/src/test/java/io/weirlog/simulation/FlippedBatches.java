@@ -9,7 +9,6 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.StoredLog;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.simulation.SimPlan.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -139,7 +138,7 @@ final class FlippedBatches {
     boolean leavesGoodCopy(FlippedBatch flip) {
         var replica = flip.replica();
         // A move drops replicas without asking which of them is sound.
-        if (cluster.plan.has(Fault.REASSIGN)
+        if (cluster.plan.has(Operation.BROKER_MOVES)
                 && (replica.image().reassignment().isPresent()
                         || replica.others().stream()
                                 .anyMatch(other -> !leftIn(other).isEmpty()))) {

@@ -109,7 +109,7 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
     }
 
     private void read(Manifest manifest, ArchivedObject object) throws IOException {
-        cluster.world.count("archive: object committed");
+        cluster.world.tookEffect(Workload.ARCHIVE);
         var reader = ObjectReader.open(store.sound, object);
         var aborted = AbortedBatches.ofLog(reader.footer().aborted());
         for (var block : reader.footer().blocks()) {

@@ -19,12 +19,16 @@ final class MetadataWatch {
     MetadataWatch(ClusterSim cluster) {
         this.cluster = cluster;
         this.world = cluster.world;
-        this.changes = new int[cluster.plan.partitions()];
+        this.changes = new int[SimPlan.PARTITIONS_MAX];
     }
 
     void committed(MetadataState state, List<MetadataEvent> events) {
         cluster.archive.ifPresent(archive -> archive.oracle.committed(state));
         for (var event : events) {
+            if (event instanceof MetadataEvent.PartitionsCreated(var topic, var _, var added)
+                    && topic.equals(ClusterSim.TOPIC)) {
+                added.forEach(image -> cluster.partitionAdded(new TopicPartition(topic, image.partition())));
+            }
             if (event instanceof MetadataEvent.PartitionChanged change
                     && change.topicId().equals(ClusterSim.TOPIC)) {
                 var partition = change.partition();

@@ -144,7 +144,7 @@ final class ReplicaOracle {
     }
 
     void uncleanElection(TopicPartition id, LeaderEpoch epoch) {
-        cluster.world.count("unclean election");
+        cluster.world.tookEffect(Fault.UNCLEAN_ELECTION);
         var truth = truth(id);
         truth.uncleanEpoch = epoch.value();
         truth.uncleanTakenOver = false;
@@ -312,7 +312,7 @@ final class ReplicaOracle {
                                 broker.incarnation().equals(copy.life().incarnation()))
                         .isPresent())
                 .flatMap(state -> state.topics().byId(copy.id().topicId()).stream())
-                .map(topic -> topic.partitions().get(copy.id().partition()))
+                .flatMap(topic -> topic.partition(copy.id().partition()).stream())
                 .anyMatch(image -> image.leader().equals(Optional.of(copy.life().id()))
                         && image.leaderEpoch().value() > since
                         && !image.leaderEpoch().isAfter(view.epoch()));

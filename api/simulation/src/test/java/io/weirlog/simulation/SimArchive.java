@@ -1,15 +1,14 @@
 package io.weirlog.simulation;
 
-import static io.weirlog.simulation.ClusterOracle.check;
-
 import io.weirlog.common.InvariantViolation;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.archive.ArchiveUploader;
@@ -20,12 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /// Gives the brokers of a run the product's uploader, cache and sweeper, and disturbs them. A checkpoint is a position
 /// in the metadata log.
-final class SimArchive {
+final class SimArchive implements Activity {
     static final String PREFIX = "c";
 
     final ArchivePlan plan;
@@ -35,7 +33,6 @@ final class SimArchive {
     private final SimWorld world;
     private final Random random;
     private final List<SimHistoryReader> readers = new ArrayList<>();
-    private final SimDeletedTopics deletedTopics;
 
     SimArchive(ClusterSim cluster, ArchivePlan plan) {
         this.cluster = cluster;
@@ -45,56 +42,51 @@ final class SimArchive {
         var needed = new NeededObjects();
         this.store = new SimStore(world, needed::deleting);
         this.oracle = new ArchiveOracle(cluster, plan, store, needed);
-        this.deletedTopics = new SimDeletedTopics(cluster, plan);
     }
 
-    void start() {
-        if (!cluster.plan.compacted()) {
-            cluster.partitionIds().forEach(id -> readers.add(new SimHistoryReader(cluster, oracle.truth(id), id)));
-        }
-        readers.forEach(SimHistoryReader::poll);
-        untilCalm(900_000, this::checkpoint);
-        if (!plan.troubles().isEmpty()) {
-            untilCalm(
+    @Override
+    public void start() {
+        var troubles = cluster.plan.among(Fault.OF_STORE);
+        cluster.untilCalm(random, 900_000, this::checkpoint);
+        if (!troubles.isEmpty()) {
+            cluster.untilCalm(
+                    random,
                     1_200_000,
                     () -> store.suffer(
-                            plan.troubles().get(random.nextInt(plan.troubles().size())),
-                            50_000 + random.nextInt(600_000)));
+                            troubles.get(random.nextInt(troubles.size())), 50_000 + random.nextInt(600_000)));
         }
         if (plan.switches()) {
-            untilCalm(900_000, () -> enable(random.nextInt(3) > 0));
+            cluster.untilCalm(
+                    random,
+                    900_000,
+                    () -> cluster.alterConfig(TopicConfigs.REMOTE_STORAGE_ENABLE, random.nextInt(3) > 0));
         }
-        if (cluster.plan.unclean() && random.nextBoolean()) {
-            new SimRivals(cluster, random, cluster.partitionIds().getFirst()).start();
-        }
-        if (cluster.plan.compacted() && random.nextBoolean()) {
+
+        if (cluster.plan.compacted() && troubles.contains(Fault.STORE_OUTAGE) && random.nextBoolean()) {
             // The cleaner needs two passes to drop a tombstone.
             world.after(
                     800_000 + random.nextInt(500_000),
-                    () -> store.suffer(SimStore.Trouble.OUTAGE, cluster.plan.calmMicros()));
-        }
-        if (plan.deletesTopics()) {
-            deletedTopics.next();
+                    () -> store.suffer(Fault.STORE_OUTAGE, cluster.plan.calmMicros()));
         }
     }
 
-    private void untilCalm(int pauseMicrosMax, Runnable action) {
-        world.after(random.nextInt(pauseMicrosMax), () -> {
-            if (!cluster.isCalm()) {
-                untilCalm(pauseMicrosMax, action);
-                action.run();
-            }
-        });
+    @Override
+    public int levelNeeded() {
+        return Feature.ARCHIVE.since();
     }
 
-    private void enable(boolean on) {
-        cluster.metadata.propose(
-                new MetadataCommand.AlterTopicConfigs(
-                        cluster.metadata.newRequest(),
-                        new TopicRef.ByName(ClusterSim.TOPIC_NAME),
-                        Map.of(TopicConfigs.REMOTE_STORAGE_ENABLE, Boolean.toString(on)),
-                        Set.of()),
-                _ -> {});
+    @Override
+    public void configure(Map<String, String> configs) {
+        configs.putAll(plan.configs());
+    }
+
+    @Override
+    public void startOn(TopicPartition id) {
+        if (!cluster.plan.compacted()) {
+            var reader = new SimHistoryReader(cluster, oracle.truth(id), id);
+            readers.add(reader);
+            world.after(0, reader::poll);
+        }
     }
 
     /// Wires a broker that starts.
@@ -143,7 +135,7 @@ final class SimArchive {
             // The uploader survives its own bugs, and shows them only here.
             for (var lag : uploader.lags()) {
                 lag.failure()
-                        .ifPresent(cause -> check(
+                        .ifPresent(cause -> ClusterOracle.check(
                                 !cause.startsWith("java.") && !cause.startsWith(InvariantViolation.class.getName()),
                                 "A7: an upload of %s fails with %s",
                                 life,
@@ -171,28 +163,30 @@ final class SimArchive {
         }
     }
 
-    void calm() {
+    @Override
+    public void calm() {
         store.calm();
     }
 
-    void stop() {
+    @Override
+    public void stop() {
         readers.forEach(SimHistoryReader::readAll);
     }
 
     /// Returns why the archive is not at rest.
-    Optional<String> unrest() {
-        return deletedTopics
-                .unrest()
-                .or(() -> cluster.partitionIds().stream()
-                        .flatMap(id -> oracle.unrest(id).stream())
-                        .findFirst())
+    @Override
+    public Optional<String> unrest() {
+        return cluster.partitionIds().stream()
+                .flatMap(id -> oracle.unrest(id).stream())
+                .findFirst()
                 .or(() -> readers.stream()
                         .flatMap(reader -> reader.unrest().stream())
                         .findFirst());
     }
 
     /// The first sweep has deleted topics forgotten, and the second one deletes their objects.
-    void checkEnd() {
+    @Override
+    public void check() {
         store.sound.completeLate();
         var life = cluster.node(1).life().orElseThrow();
         for (var i = 0; i < 2; i++) {

@@ -55,7 +55,7 @@ final class SimCall extends ServerCallStreamObserver<Framed<ConsumeResponse>> {
                 () -> life.here(() -> {
                     if (!over) {
                         if (broker == null) {
-                            broker = life.reads().open(this, task -> life.after(1, task), !cluster.hasOlderStreams());
+                            broker = life.reads().open(this, task -> life.after(1, task));
                         }
                         broker.onNext(request);
                     }

@@ -13,7 +13,7 @@ import java.util.Random;
 
 /// Readers of committed records, at any replica: none of a transaction that is open or was aborted is shown to
 /// them, and none that is committed is left out.
-final class SimCommittedReaders {
+final class SimCommittedReaders implements Activity {
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
@@ -25,11 +25,9 @@ final class SimCommittedReaders {
         this.random = world.random("committed readers");
     }
 
-    void start() {
-        if (!cluster.plan.transactions()) {
-            return;
-        }
-        for (var id : cluster.partitionIds()) {
+    @Override
+    public void startOn(TopicPartition id) {
+        if (cluster.plan.transactions()) {
             var reader = new Reader(id);
             readers.add(reader);
             world.after(random.nextInt(100_000), reader::poll);
@@ -37,7 +35,8 @@ final class SimCommittedReaders {
     }
 
     /// Why a reader has not got everything; empty if it has, or if something can never end.
-    Optional<String> unrest() {
+    @Override
+    public Optional<String> unrest() {
         return cluster.transactions.isLeftWithoutCoordinators()
                 ? Optional.empty()
                 : readers.stream()

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// the broker's whole stream on the other. Each stays at the log's end while leaders change, and now and then
 /// seeks, pauses or loses its connection. It returns every committed record once, in order, from where it was told
 /// to read.
-final class SimConsumers {
+final class SimConsumers implements Activity {
     private static final long LOOK_MICROS = 200_000;
 
     private final ClusterSim cluster;
@@ -36,21 +36,30 @@ final class SimConsumers {
         this.random = world.random("consumers");
     }
 
-    void start() {
-        for (var id : cluster.partitionIds()) {
-            var consumer = new Consumer(id);
-            consumers.add(consumer);
-            world.after(random.nextInt(100_000), consumer::look);
-        }
+    @Override
+    public void startOn(TopicPartition id) {
+
+        var consumer = new Consumer(id);
+        consumers.add(consumer);
+        world.after(random.nextInt(100_000), consumer::look);
     }
 
     /// From now on they only read.
-    void stop() {
+    @Override
+    public void stop() {
         stopped = true;
     }
 
     /// Why a consumer has not got everything; empty if it has.
-    Optional<String> unrest(TopicPartition id) {
+    @Override
+    public Optional<String> unrest() {
+        return cluster.partitionIds().stream()
+                .filter(id -> !cluster.isLeftWithoutReplicas(id))
+                .flatMap(id -> unrest(id).stream())
+                .findFirst();
+    }
+
+    private Optional<String> unrest(TopicPartition id) {
         var consumer = consumers.get(id.partition());
         var end = cluster.oracle.committedEnd(id);
         return consumer.port.isCaughtUp() && consumer.port.position() == end
@@ -67,7 +76,7 @@ final class SimConsumers {
 
         Consumer(TopicPartition id) {
             this.id = id;
-            this.port = new ReaderPort(ClusterSim.TOPIC_NAME, id.partition(), cluster.hasOlderStreams(), this::send);
+            this.port = new ReaderPort(ClusterSim.TOPIC_NAME, id.partition(), this::send);
         }
 
         private void send(ConsumeRequest request) {

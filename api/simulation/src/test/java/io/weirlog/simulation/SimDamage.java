@@ -20,9 +20,7 @@ import java.util.stream.Stream;
 /// Damages files of stopped brokers: indexes, snapshots of producers, and the synced end of logs. Brokers must
 /// rebuild the former (X2, P2) and fetch the latter again (L3). Batches are damaged once for each partition at
 /// most, so that another replica has them.
-final class SimDamage {
-    /// Lower seeds have no damage, so that those in `bug-seeds.txt` still find their bugs.
-    private static final long FIRST_SEED = 2_500;
+final class SimDamage implements Activity {
 
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -35,22 +33,20 @@ final class SimDamage {
     /// The files of a replica just before its batches were damaged, by name.
     private record Backup(Replica replica, Map<String, ByteBuffer> files) {}
 
-    SimDamage(ClusterSim cluster, long seed) {
+    SimDamage(ClusterSim cluster) {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("damage");
-        this.isOn = seed >= FIRST_SEED
-                && random.nextInt(3) == 0
-                && cluster.plan.loss().isEmpty()
-                && seed < SimPlan.FIRST_DISK_SEED;
+        this.isOn = cluster.plan.has(Fault.DAMAGED_INDEX) || cluster.plan.has(Fault.DAMAGED_TAIL);
     }
 
     /// Stops a broker now and then, also in runs whose other faults stop none.
-    void start() {
+    @Override
+    public void start() {
         if (!isOn) {
             return;
         }
-        world.after(2_000_000 + random.nextInt(5_000_000), () -> {
+        world.after(cluster.plan.scaled(2_000_000 + random.nextInt(5_000_000)), () -> {
             if (cluster.isCalm()) {
                 return;
             }
@@ -80,7 +76,7 @@ final class SimDamage {
 
     private List<Replica> replicasOn(SimNode node) {
         var replicas = new ArrayList<Replica>();
-        for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
+        for (var topic : SimReplica.lastingTopics(cluster)) {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
                 node.folders().stream()
@@ -94,27 +90,28 @@ final class SimDamage {
 
     private void damage(Replica replica) throws IOException {
         var log = new StoredLog(replica.node().disk(), replica.directory());
-        if (random.nextBoolean()) {
-            note("index", replica, log.damageIndex(random));
+        if (cluster.plan.has(Fault.DAMAGED_INDEX) && random.nextBoolean()) {
+            note(Fault.DAMAGED_INDEX, replica, log.damageIndex(random));
         }
-        if (random.nextBoolean()) {
-            note("transaction index", replica, log.damageTransactionIndex(random));
+        if (cluster.plan.has(Fault.DAMAGED_INDEX) && random.nextBoolean()) {
+            note(Fault.DAMAGED_INDEX, replica, log.damageTransactionIndex(random));
         }
-        if (random.nextBoolean()) {
-            note("snapshot of producers", replica, log.damageSnapshot(random));
+        if (cluster.plan.has(Fault.DAMAGED_INDEX) && random.nextBoolean()) {
+            note(Fault.DAMAGED_INDEX, replica, log.damageSnapshot(random));
         }
-        if (random.nextInt(6) == 0
+        if (cluster.plan.has(Fault.DAMAGED_TAIL)
+                && random.nextInt(3) == 0
                 && backups.stream().noneMatch(backup -> backup.replica().id().equals(replica.id()))) {
             var backup = backUp(replica);
             var done = log.damageTail(random);
             done.ifPresent(_ -> backups.add(backup));
-            note("end of a log", replica, done);
+            note(Fault.DAMAGED_TAIL, replica, done);
         }
     }
 
-    private void note(String kind, Replica replica, Optional<String> done) {
+    private void note(Fault kind, Replica replica, Optional<String> done) {
         done.ifPresent(what -> {
-            world.count("damaged: " + kind);
+            world.tookEffect(kind);
             world.note(what, replica.node().number(), 0, 0);
             world.say(() -> "damage on " + replica.node() + ": " + what);
         });
@@ -132,6 +129,10 @@ final class SimDamage {
     /// Whether a log of this broker is out of service because it is damaged.
     boolean afflicts(SimNode node) {
         return damagedOn(node).findAny().isPresent();
+    }
+
+    boolean needsRemedy(SimNode node) {
+        return damagedOn(node).anyMatch(backup -> isLast(backup.replica()));
     }
 
     private Stream<Backup> damagedOn(SimNode node) {

@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -10,38 +11,69 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.partition.PartitionView;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 
-/// Creates a second archived topic, writes to it, deletes it and restores it, again and again. It ends deleted.
-final class SimDeletedTopics {
-    private static final String NAME = "u";
+/// Creates another topic, writes to it and deletes it, again and again under one name. It ends deleted, on all brokers.
+/// A new topic has none of its predecessors' records, and a restored one continues its archive.
+final class SimDeletedTopics implements Activity {
+    static final String PREFIX = "passing-";
 
     private final ClusterSim cluster;
     private final Random random;
-    private final Map<String, String> configs;
-    private int created;
+    private final Map<String, String> configs = new HashMap<>();
+    private final boolean restores;
+    private final String name;
+    private final Set<TopicPartition> led = new HashSet<>();
+    /// The value of the first record that each topic may have.
+    private final Map<TopicId, Long> firstValues = new LinkedHashMap<>();
 
-    SimDeletedTopics(ClusterSim cluster, ArchivePlan plan) {
+    SimDeletedTopics(ClusterSim cluster, boolean restores) {
         this.cluster = cluster;
-        this.random = cluster.world.random("deleted topics");
-        this.configs = new HashMap<>(plan.configs());
-        configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
+        this.restores = restores;
+        this.name = PREFIX + (restores ? "restored" : "deleted");
+        this.random = cluster.world.random(name);
+    }
+
+    @Override
+    public void start() {
+        if (restores) {
+            if (cluster.archive.isEmpty()) {
+                return;
+            }
+            configs.putAll(cluster.archive.get().plan.configs());
+            configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
+        }
+        configs.put(TopicConfigs.DURABILITY, cluster.plan.durability().configValue());
         configs.put(TopicConfigs.RETENTION_MS, "-1");
         configs.put(TopicConfigs.RETENTION_BYTES, "-1");
+        next();
     }
 
     private Optional<TopicImage> topic() {
-        return MetadataImage.of(cluster.metadata.latest()).topic(NAME);
+        return MetadataImage.of(cluster.metadata.latest()).topic(name);
     }
 
-    Optional<String> unrest() {
-        return topic().map(_ -> "the second topic is not deleted yet");
+    @Override
+    public Optional<String> unrest() {
+        return topic().map(_ -> name + " is not deleted yet")
+                .or(() -> cluster.nodes().stream()
+                        .filter(this::keepsLog)
+                        .map(node -> "M3: " + node + " keeps the deleted topic " + name)
+                        .findFirst());
     }
 
-    void next() {
+    private boolean keepsLog(SimNode node) {
+        return node.folders().stream().anyMatch(folder -> node.disk().exists(folder.resolve(name + "-0")));
+    }
+
+    private void next() {
         cluster.world.after(10_000 + random.nextInt(80_000), this::next);
         var topic = topic();
         if (topic.isEmpty()) {
@@ -49,7 +81,7 @@ final class SimDeletedTopics {
                 create();
             }
         } else if (cluster.isCalm() || random.nextInt(16) == 0) {
-            cluster.metadata.propose(new MetadataCommand.DeleteTopic(cluster.metadata.newRequest(), NAME), _ -> {});
+            cluster.metadata.propose(new MetadataCommand.DeleteTopic(cluster.metadata.newRequest(), name), _ -> {});
         } else {
             topic.get()
                     .partitions()
@@ -63,10 +95,11 @@ final class SimDeletedTopics {
 
     private void create() {
         var metadata = cluster.metadata;
-        var topic = new NewTopic(NAME, new TopicId(new UUID(2, ++created)), 1, 2, configs);
+        var topic = new NewTopic(name, new TopicId(new UUID(restores ? 2 : 3, firstValues.size() + 1)), 1, 2, configs);
+        firstValues.put(topic.topicId(), cluster.producers.nextValue());
         var deleted = metadata.latest().archives().deleted();
         metadata.propose(
-                deleted.isEmpty() || random.nextInt(4) == 0
+                !restores || deleted.isEmpty() || random.nextInt(4) == 0
                         ? new MetadataCommand.CreateTopic(metadata.newRequest(), topic)
                         : new MetadataCommand.AlterArchive(
                                 metadata.newRequest(),
@@ -81,13 +114,36 @@ final class SimDeletedTopics {
                 || !leading.epoch().equals(topic.partitions().getFirst().leaderEpoch())) {
             return;
         }
+        if (restores) {
+            checkRestored(life, topic, leading);
+        } else {
+            checkNew(new ReplicaOracle.Copy(life, id), leading.log());
+        }
+        cluster.producers.appendUnwatched(life, id, random);
+    }
+
+    private void checkNew(ReplicaOracle.Copy copy, PartitionLog log) {
+        long first = Objects.requireNonNull(firstValues.get(copy.id().topicId()));
+        ReplicaOracle.forEach(
+                copy,
+                log,
+                0,
+                1,
+                (_, entry) -> ClusterOracle.check(
+                        entry.value() >= first, "M3: %s of %s has %s of a deleted topic", copy, name, entry));
+        if (led.add(copy.id()) && led.size() > 1) {
+            cluster.world.tookEffect(Operation.TOPIC_DELETIONS);
+        }
+    }
+
+    private void checkRestored(SimLife life, TopicImage topic, PartitionView.Leading leading) {
+        var id = new TopicPartition(topic.id(), 0);
         var oracle = cluster.archive.orElseThrow().oracle;
         var folder = new TopicPartition(topic.archive().id(), 0);
         oracle.look(life, folder, leading.log());
         oracle.leads(new ReplicaOracle.Copy(life, id), leading.log(), oracle.truth(folder));
         if (!folder.equals(id)) {
-            cluster.world.count("archive: append to a restored topic");
+            cluster.world.tookEffect(Operation.TOPIC_RESTORES);
         }
-        cluster.producers.appendUnwatched(life, id, random);
     }
 }

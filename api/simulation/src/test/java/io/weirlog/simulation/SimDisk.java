@@ -51,7 +51,7 @@ final class SimDisk {
         late.ifPresent(LateDisks::tick);
     }
 
-    /// Empty in runs without hangs.
+    /// Empty until the broker has started.
     Optional<LateDisks> late() {
         return late;
     }

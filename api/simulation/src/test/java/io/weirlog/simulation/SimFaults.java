@@ -1,28 +1,31 @@
 package io.weirlog.simulation;
 
-import io.weirlog.common.BrokerId;
+import static io.weirlog.log.fault.Operation.SYNC;
+import static io.weirlog.log.fault.Operation.WRITE;
+
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.fault.Operation;
-import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.ReplicaMove;
-import io.weirlog.metadata.command.TopicRef;
-import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.simulation.SimPlan.Fault;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
 /// Does harm, as the plan has it, and mends everything in the end.
-final class SimFaults {
+final class SimFaults implements Activity {
     private static final List<Long> CLOCK_STEPS_MILLIS = List.of(3_600_000L, -3_600_000L, 864_000_000L, -864_000_000L);
+
+    /// These affect any running broker. The others may miss, so their effect is noted where it shows.
+    private static final Set<Fault> IMMEDIATE = EnumSet.of(
+            Fault.KILL,
+            Fault.PAUSE,
+            Fault.ISOLATE,
+            Fault.CONTROLLER_UNREACHABLE,
+            Fault.SLOW_NETWORK,
+            Fault.CLEAN_RESTART,
+            Fault.CONTROLLER_CHANGE,
+            Fault.FLAPPING,
+            Fault.CLOCK_STEP);
 
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -34,12 +37,16 @@ final class SimFaults {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("faults");
-        this.kinds = List.copyOf(cluster.plan.faults());
+        this.kinds = cluster.plan.among(Fault.STRIKES);
     }
 
     long metadataDelayMicros() {
-        var micros = random.nextInt(5_000);
-        return world.nowMicros() < slowMetadataUntilMicros ? micros + random.nextInt(2_000_000) : micros;
+        long micros = random.nextInt(5_000);
+        if (world.nowMicros() >= slowMetadataUntilMicros) {
+            return micros;
+        }
+        world.tookEffect(Fault.SLOW_METADATA);
+        return micros + random.nextInt(2_000_000);
     }
 
     long downMicros() {
@@ -47,7 +54,12 @@ final class SimFaults {
                 random.nextInt(3) == 0 ? 50_000 + random.nextInt(200_000) : 200_000 + random.nextInt(4_000_000));
     }
 
-    void next() {
+    @Override
+    public void start() {
+        world.after(cluster.plan.scaled(2_000_000), this::next);
+    }
+
+    private void next() {
         if (cluster.isCalm() || kinds.isEmpty()) {
             return;
         }
@@ -55,7 +67,9 @@ final class SimFaults {
         world.after(every / 2 + random.nextLong(every), this::next);
         var kind = kinds.get(random.nextInt(kinds.size()));
         var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
-        world.count("fault: " + kind.name());
+        if (node.isRunning() && IMMEDIATE.contains(kind)) {
+            world.tookEffect(kind);
+        }
         world.note(kind.name(), node.number(), 0, 0);
         world.say(() -> "fault: " + kind + " n" + node.number());
         strike(kind, node);
@@ -65,10 +79,10 @@ final class SimFaults {
         var micros = cluster.plan.scaled(100_000L + random.nextInt(3_000_000));
         switch (kind) {
             case KILL -> node.kill();
-            case LOSSY_CRASH -> node.crash();
+            case LOSSY_CRASH -> crash(node, kind);
             case LOSSY_CRASH_OF_ALL -> {
-                if (random.nextInt(4) == 0) {
-                    cluster.nodes().forEach(SimNode::crash);
+                if (random.nextBoolean()) {
+                    cluster.nodes().forEach(each -> crash(each, kind));
                 }
             }
             case CRASH_IN_OPERATION -> {
@@ -95,9 +109,7 @@ final class SimFaults {
                 }
             }
             case FAILING_DISK ->
-                node.disk()
-                        .faults()
-                        .failNth(random.nextBoolean() ? Operation.SYNC : Operation.WRITE, 1 + random.nextInt(10));
+                node.disk().faults().failNth(random.nextBoolean() ? SYNC : WRITE, 1 + random.nextInt(10));
             case CLEAN_RESTART -> node.stopCleanly();
             case FULL_DISK -> {
                 node.fillDisk(random.nextInt(3_000));
@@ -113,46 +125,44 @@ final class SimFaults {
             }
             case CONTROLLER_CHANGE -> cluster.controller.changesFor(micros / 3);
             case SLOW_METADATA -> slowMetadataUntilMicros = world.nowMicros() + micros;
-            case RETENTION -> delete(anyPartition());
+
             case WIPE -> {
-                if (random.nextInt(3) == 0 || cluster.archive.isPresent()) {
+                if (random.nextBoolean() && cluster.rot.flips.canDoWithout(node)) {
+                    world.tookEffect(kind);
                     cluster.wiped();
                     node.wipe();
                 }
             }
             case CLOCK_STEP -> node.stepClock(CLOCK_STEPS_MILLIS.get(random.nextInt(CLOCK_STEPS_MILLIS.size())));
-            case REASSIGN -> {
-                var partition = anyPartition();
-                if (random.nextInt(3) == 0) {
-                    letLeaderMiss(partition, micros);
-                }
-                reassign(partition);
-            }
-            case MINIMUM -> {
-                // A replica leaves the in-sync set while the minimum goes up and down, and some hear of it late.
-                node.pause();
-                world.after(micros, node::resume);
-                for (var i = 0L; i < micros; i += 20_000 + random.nextInt(150_000)) {
-                    world.after(i, this::changeMinimum);
-                }
-            }
-            case SUCCESSION -> endLeaders(anyPartition(), 3, new LeaderEpoch(0), world.nowMicros() + 5_000_000);
+            case SUCCESSION ->
+                endLeaders(cluster.anyPartition(random), 3, new LeaderEpoch(0), world.nowMicros() + 5_000_000);
             case CRASH_AND_CUT -> {
-                node.crash();
-                isolateFromBrokers(node, 2_000_000 + micros);
+                crash(node, kind);
+                isolateFromBrokers(node, cluster.plan.scaled(2_000_000) + micros);
             }
             case FLAPPING -> {
                 for (var i = 0L; i < 5; i++) {
                     world.after(i * 150_000, () -> isolate(node, 80_000, true, true));
                 }
             }
+            default -> throw new IllegalArgumentException(kind + " is injected elsewhere");
         }
+    }
+
+    private void crash(SimNode node, Fault kind) {
+        if (node.isRunning() && cluster.rot.mayLosePower(node)) {
+            world.tookEffect(kind);
+        }
+        node.crash();
     }
 
     private void isolate(SimNode node, long micros, boolean inbound, boolean both) {
         var withController = random.nextInt(3) > 0;
         for (var other = withController ? 0 : 1; other <= cluster.plan.nodes(); other++) {
             if (other != node.number() && (both || random.nextBoolean())) {
+                if (!both && node.isRunning()) {
+                    world.tookEffect(Fault.ONE_WAY);
+                }
                 if (inbound || both) {
                     cluster.network.cut(other, node.number(), true);
                 }
@@ -215,6 +225,7 @@ final class SimFaults {
                                 && epoch.equals(image.leaderEpoch()))
                         .isPresent();
         if (leads) {
+            world.tookEffect(Fault.SUCCESSION);
             var leader = cluster.node(image.leader().orElseThrow().value());
             world.after(random.nextInt(60_000), leader::kill);
         }
@@ -223,88 +234,15 @@ final class SimFaults {
                 () -> endLeaders(partition, leads ? left - 1 : left, leads ? image.leaderEpoch() : ended, untilMicros));
     }
 
-    /// The leader hears late of what follows, and perhaps only of what became of it.
-    private void letLeaderMiss(TopicPartition partition, long micros) {
-        cluster.latestPartition(partition).leader().ifPresent(leader -> {
-            cluster.network.cutController(leader.value(), true);
-            world.after(micros, () -> cluster.network.cutController(leader.value(), false));
-        });
-    }
-
-    private void reassign(TopicPartition partition) {
-        var brokers = new ArrayList<>(cluster.nodes().stream().map(SimNode::id).toList());
-        Collections.shuffle(brokers, random);
-        var target = Optional.of(List.copyOf(brokers.subList(0, cluster.plan.replicas())));
-        move(partition, target);
-        if (random.nextInt(3) == 0) {
-            // Called off and begun again at once: some may not hear of the former.
-            var callOffMicros = 10_000L + random.nextInt(300_000);
-            world.after(callOffMicros, () -> move(partition, Optional.empty()));
-            world.after(callOffMicros + random.nextInt(100_000), () -> move(partition, target));
-        }
-    }
-
-    private void move(TopicPartition partition, Optional<List<BrokerId>> target) {
-        var move = new ReplicaMove(partition, target);
-        cluster.metadata.propose(
-                new MetadataCommand.AlterReassignments(cluster.metadata.newRequest(), List.of(move), false),
-                answer -> {});
-    }
-
-    private void changeMinimum() {
-        var minimum = Integer.toString(1 + random.nextInt(Math.min(3, cluster.plan.replicas())));
-        cluster.metadata.propose(
-                new MetadataCommand.AlterTopicConfigs(
-                        cluster.metadata.newRequest(),
-                        new TopicRef.ByName(ClusterSim.TOPIC_NAME),
-                        Map.of(TopicConfigs.MIN_INSYNC_REPLICAS, minimum),
-                        Set.of()),
-                answer -> {});
-    }
-
-    private TopicPartition anyPartition() {
-        var all = cluster.partitionIds();
-        return all.get(random.nextInt(all.size()));
-    }
-
-    /// Asks for what readers can see by now, or a part of it.
-    private void delete(TopicPartition partition) {
-        var life = cluster.latestPartition(partition)
-                .leader()
-                .flatMap(leader -> cluster.node(leader.value()).life())
-                .filter(SimLife::isOpen);
-        if (cluster.plan.compacted()
-                || life.isEmpty()
-                || !(life.get().view(partition).orElse(null) instanceof PartitionView.Leading leading)) {
-            return;
-        }
-        var start = leading.start().value();
-        var room = leading.highWatermark().value() - start;
-        var whole = random.nextInt(3) == 0 || room <= 0;
-        // The oracle of an archive has to know how far a deletion may go.
-        var all = cluster.tier.map(_ -> leading.highWatermark());
-        var before = whole ? all : Optional.of(new Offset(start + random.nextLong(room + 1)));
-        cluster.tier.ifPresent(
-                tier -> tier.truth(partition).release(before.orElseThrow().value()));
-        life.get().here(() -> {
-            var _ = life.get().partitions().deleteRecords(partition, before).thenAccept(result -> {
-                world.count("deletion: " + result.getClass().getSimpleName());
-                cluster.oracle.replicas.deletionAnswered(life.get(), partition);
-                if (result instanceof DeletionResult.OutOfRange refusal) {
-                    throw new ClusterOracle.Violation(
-                            "T1: " + life.get() + " refuses to delete before " + before + ": " + refusal);
-                }
-            });
-        });
-    }
-
     /// Mends all that was done.
-    void end() {
+    @Override
+    public void calm() {
         cluster.network.healAll();
         cluster.metadata.lossy(false);
         cluster.metadata.awayFor(0);
         slowMetadataUntilMicros = 0;
         for (var node : cluster.nodes()) {
+            node.noteDiskFaults();
             node.disk().faults().calm();
             node.slowDiskFor(0);
             node.freeDisk();

@@ -13,7 +13,7 @@ import java.util.UUID;
 
 /// Groups without members that commit offsets and ask for them, each by one client that goes from coordinator to
 /// coordinator. What was acknowledged every later coordinator knows (G2).
-final class SimGroups {
+final class SimGroups implements Activity {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
     private static final int GROUPS = 2;
 
@@ -31,26 +31,28 @@ final class SimGroups {
         this.topic = new SimInternalTopic(cluster, InternalTopics.OFFSETS, TOPIC);
     }
 
-    void setUp() {
-        if (!cluster.plan.groups()) {
-            return;
-        }
+    @Override
+    public void setUp() {
+
         topic.create();
         for (var i = 0; i < GROUPS; i++) {
             groups.add(new Group("group-" + i));
         }
     }
 
-    void start() {
+    @Override
+    public void start() {
         groups.forEach(group -> world.after(random.nextInt(100_000), group::next));
     }
 
-    void stop() {
+    @Override
+    public void stop() {
         stopped = true;
     }
 
     /// Why groups cannot be used, or what keeps them is not complete on each of its brokers; empty if all is well.
-    Optional<String> unrest() {
+    @Override
+    public Optional<String> unrest() {
         return topic.unrest().or(this::unansweredGroup);
     }
 
@@ -114,7 +116,7 @@ final class SimGroups {
                     .commit(coordinated, name, read(), offset)
                     .thenAccept(done -> {
                         if (done && life.isAlive()) {
-                            world.count("offset committed");
+                            world.tookEffect(Workload.GROUPS);
                             acknowledged = Math.max(acknowledged, offset);
                         }
                     });

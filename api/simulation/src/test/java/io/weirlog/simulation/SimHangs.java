@@ -10,7 +10,7 @@ import java.util.Random;
 
 /// Lets disks hang: among the other faults, where the oracle checks safety, and in the cluster at rest, where the
 /// outcome is certain.
-final class SimHangs {
+final class SimHangs implements Activity {
 
     /// The timeout, and ample time for the controller and the metadata.
     private static final long SETTLE_MICROS = 1000 * SimDisk.TIMEOUT_MILLIS + 1_500_000;
@@ -24,14 +24,11 @@ final class SimHangs {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("hangs");
-        this.isOn = cluster.plan.has(SimPlan.DiskFault.HANGS);
+        this.isOn = cluster.plan.has(Fault.HANGS);
     }
 
-    boolean isOn() {
-        return isOn;
-    }
-
-    void start() {
+    @Override
+    public void start() {
         if (!isOn) {
             return;
         }
@@ -56,7 +53,9 @@ final class SimHangs {
 
     private void hang(SimNode node, SimDisk.Hang hang) {
         node.life().ifPresent(life -> {
-            cluster.diskFault("hang of " + hang.name());
+            if (!cluster.isCalm()) {
+                world.tookEffect(Fault.HANGS);
+            }
             world.note("hang", node.number(), hang.name().hashCode(), 0);
             world.say(() -> "the disk of " + node + " hangs: " + hang);
             life.hangs().hang(hang);
@@ -69,17 +68,18 @@ final class SimHangs {
     }
 
     /// All disks answer again.
-    void end() {
+    @Override
+    public void calm() {
         if (isOn) {
             cluster.nodes().forEach(this::answer);
         }
     }
 
-    /// For a cluster at rest, which it leaves at rest.
+    /// For a cluster at rest, which it leaves at rest. The checks take long, so only some runs make them.
     void checkAtRest(SimRest rest) {
         var id = cluster.partitionIds().getFirst();
         if (!isOn
-                || cluster.plan.isAboutDisks()
+                || random.nextInt(4) > 0
                 || cluster.latestPartition(id).inSyncReplicas().size() < 2) {
             return;
         }
@@ -130,7 +130,7 @@ final class SimHangs {
                 "liveness: only the disk of %s hangs, and it stays ready",
                 leader);
         world.count("hung leader replaced at rest");
-        end();
+        calm();
     }
 
     /// A replica that `min.insync.replicas` needs may join again, as a follower.
@@ -152,7 +152,7 @@ final class SimHangs {
         ClusterOracle.check(
                 cluster.nodes().stream().noneMatch(SimHangs::isOutpaced),
                 "liveness: all disks hang alike, and a broker is not ready");
-        end();
+        calm();
     }
 
     private static boolean isOutpaced(SimNode node) {

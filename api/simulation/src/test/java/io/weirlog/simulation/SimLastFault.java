@@ -6,11 +6,13 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.replication.partition.PartitionView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// The fault that some runs end with: all brokers die at once.
 final class SimLastFault {
@@ -28,9 +30,12 @@ final class SimLastFault {
 
     /// All end at the same moment, and some do not come back for a while. The others have what was acknowledged, as
     /// long as one of them was in sync.
-    void endAllAndMissSome(SimPlan.LastFault fault) {
-        var random = world.random("last fault");
+    void endAllAndMissSome(Fault fault) {
+        var random = world.random(fault.name());
         var nodes = cluster.nodes();
+        // A broker's disks may hold the only good copy of a batch.
+        var soundness = new SoundnessCheck(cluster);
+        runUntil(() -> soundness.unrest().isEmpty());
         var missing = new ArrayList<>(nodes);
         Collections.shuffle(missing, random);
         missing.subList(random.nextInt(3) > 0 ? 1 : 1 + random.nextInt(nodes.size() - 1), nodes.size())
@@ -39,10 +44,11 @@ final class SimLastFault {
         cluster.partitionIds()
                 .forEach(id -> inSync.put(id, cluster.latestPartition(id).inSyncReplicas()));
         world.say(() -> "all end: " + fault + ", without " + missing + " for a while; in sync are " + inSync);
-        world.count("all end: " + fault);
+        world.tookEffect(fault);
         // Without a leader, these are not taken for complete: a partition waits for the others.
         var doubtful = nodes.stream()
                 .filter(node -> (plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
+                        || !isKnownByBootId(node)
                         || cluster.damage.afflicts(node)
                         || cluster.losses.afflicts(node))
                 .map(SimNode::id)
@@ -50,15 +56,16 @@ final class SimLastFault {
         var underWay = metadata.underWay();
         var position = metadata.length();
         missing.forEach(node -> node.stayAway(true));
-        nodes.forEach(fault == SimPlan.LastFault.KILL ? SimNode::kill : SimNode::crash);
-        cluster.runFor(10_000_000);
+        nodes.forEach(fault == Fault.LAST_KILL ? SimNode::kill : SimNode::crash);
+        cluster.runFor(plan.sessionMillis() * 1000 + 500_000);
+        runUntil(() -> metadata.isSettled() && cluster.partitionIds().stream().allMatch(this::hasRunningLeader));
         lateChanges(underWay, position)
                 .forEach(image -> inSync.computeIfPresent(
                         new TopicPartition(ClusterSim.TOPIC, image.partition()),
                         (_, members) -> stillComplete(members, image)));
         var lost = missing.stream().map(SimNode::id).toList();
         // What only the page cache had is there as long as the machine goes on.
-        if (fault == SimPlan.LastFault.KILL || plan.durability() == Durability.FSYNC) {
+        if (fault == Fault.LAST_KILL || plan.durability() == Durability.FSYNC) {
             inSync.forEach((id, members) -> ClusterOracle.check(
                     cluster.latestPartition(id).leader().isPresent()
                             || members.stream().allMatch(it -> lost.contains(it) || doubtful.contains(it)),
@@ -69,7 +76,7 @@ final class SimLastFault {
                     doubtful,
                     cluster.latestPartition(id)));
         }
-        if (fault == SimPlan.LastFault.CRASH_AND_WIPE) {
+        if (fault == Fault.LAST_WIPE) {
             cluster.wiped();
             missing.getFirst().wipe();
         }
@@ -113,5 +120,28 @@ final class SimLastFault {
                 .filter(member -> image.inSyncReplicas().contains(member)
                         || image.eligibleLeaderReplicas().contains(member))
                 .toList();
+    }
+
+    private void runUntil(BooleanSupplier condition) {
+        var untilMicros = world.nowMicros() + 8_000_000;
+        while (!condition.getAsBoolean() && world.nowMicros() < untilMicros) {
+            cluster.runFor(200_000);
+        }
+    }
+
+    private boolean hasRunningLeader(TopicPartition id) {
+        return cluster.latestPartition(id)
+                        .leader()
+                        .flatMap(leader -> cluster.node(leader.value()).life())
+                        .flatMap(life -> life.view(id))
+                        .orElse(null)
+                instanceof PartitionView.Leading;
+    }
+
+    /// A broker that registered at the first feature level is not.
+    private boolean isKnownByBootId(SimNode node) {
+        return Optional.ofNullable(metadata.latest().brokers().get(node.id()))
+                .flatMap(broker -> broker.bootId())
+                .isPresent();
     }
 }

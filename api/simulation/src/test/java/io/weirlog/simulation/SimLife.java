@@ -11,6 +11,7 @@ import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.record.RecordBatch;
@@ -86,8 +87,8 @@ final class SimLife {
         this.disk = disk;
         this.ordinal = ordinal;
         this.random = cluster.world.random("life " + node.number() + "." + ordinal);
-        this.lookedAt = new PartitionView[cluster.plan.partitions()];
-        this.endsSeen = new long[cluster.plan.partitions()];
+        this.lookedAt = new PartitionView[SimPlan.PARTITIONS_MAX];
+        this.endsSeen = new long[SimPlan.PARTITIONS_MAX];
         this.feed = new SimFeed(this, cluster.metadata, random, metadataPosition);
         this.hangs = new SimDisk(this);
         this.isrController = new MetadataIsrController(id(), client(), task -> after(100_000, task));
@@ -254,7 +255,7 @@ final class SimLife {
         var clock = clock();
         here(() -> {
             // A data directory that a start cannot read is a failed disk, which needs an operator.
-            try (var _ = cluster.plan.isAboutDisks() ? disk.faults().spared() : null) {
+            try (var _ = cluster.plan.has(Fault.READ_ERRORS) ? disk.faults().spared() : null) {
                 partitions = new ReplicaManager(
                         id(),
                         disk,
@@ -270,17 +271,16 @@ final class SimLife {
                     .failure()
                     .thenAccept(cause -> after(1_000, () -> {
                         ClusterOracle.check(
-                                !cluster.plan.isAboutDisks(), "L3: %s stops because of its disks: %s", this, cause);
+                                cluster.plan.has(Fault.FAILING_DISK),
+                                "L3: %s stops because of its disks: %s",
+                                this,
+                                cause);
                         world().count("node stopped because of its disks");
                         node.crash();
                     }));
-            if (cluster.plan.isAboutDisks()) {
-                partitions.scrubber().start(SCRUBS);
-            }
+            partitions.scrubber().start(SCRUBS);
             broker = new BrokerMetadataPublisher(id(), partitions, new TopicSettings(Duration.ofDays(1)));
-            if (cluster.hangs.isOn()) {
-                hangs.watch(broker, node.folders());
-            }
+            hangs.watch(broker, node.folders());
             cluster.archive.ifPresent(archive -> archive.attach(this));
             reads = new ReadPort(feed, partitions, id(), new SimScheduler(this));
             coordinators = new CoordinatorPort(
@@ -331,8 +331,7 @@ final class SimLife {
                 FeatureRange.SUPPORTED,
                 Optional.of(partitions().disks().pageCacheId(node.bootId())),
                 MetadataGenerations.found(partitions().disks().generations(), directoryIds()),
-                // Other runs register as version 0.2.0 does, so late registrations that succeed stay covered.
-                cluster.plan.hasGenerations() ? OptionalLong.of(feed.image().index()) : OptionalLong.empty());
+                OptionalLong.of(feed.image().index()));
         var _ = client().propose(command).whenComplete((reply, failure) -> {
             if (reply instanceof MetadataReply.BrokerRegistered(var registered, var index)) {
                 registered(registered, index);
@@ -354,14 +353,13 @@ final class SimLife {
         node.registered(registered);
         world().say(() -> "n" + number() + " is registered in epoch " + registered);
         isrController.registered(registered);
-        partitions().disks().allowJournals(() -> cluster.hasJournals);
-        // Their commands would change the runs of recorded seeds.
-        if (cluster.plan.hasGenerations()) {
-            partitions()
-                    .disks()
-                    .generations()
-                    .begin(new MetadataGenerations(id(), registered, directoryIds(), client(), feed::image));
-        }
+        partitions()
+                .disks()
+                .allowJournals(() -> Feature.JOURNAL.isIn(feed.image().featureLevel()));
+        partitions()
+                .disks()
+                .generations()
+                .begin(new MetadataGenerations(id(), registered, directoryIds(), client(), feed::image));
         feed.subscribe(Objects.requireNonNull(broker));
         feed.subscribe(coordinators().listener());
         if (transactions != null) {

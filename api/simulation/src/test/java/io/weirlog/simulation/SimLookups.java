@@ -6,7 +6,7 @@ import java.util.Random;
 
 /// Clients that ask for the end of a partition while leaders change. Nobody may be told less than what was
 /// committed when the question was asked: whoever begins to read there would take it for the future.
-final class SimLookups {
+final class SimLookups implements Activity {
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
@@ -18,11 +18,13 @@ final class SimLookups {
         this.random = world.random("lookups");
     }
 
-    void start() {
-        cluster.partitionIds().forEach(id -> world.after(random.nextInt(100_000), () -> next(id)));
+    @Override
+    public void startOn(TopicPartition id) {
+        world.after(random.nextInt(100_000), () -> next(id));
     }
 
-    void stop() {
+    @Override
+    public void stop() {
         stopped = true;
     }
 

@@ -10,7 +10,6 @@ import io.weirlog.log.fault.LossMode;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.directory.StoredDirectory;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.simulation.SimPlan.Loss;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -22,12 +21,12 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// Lets one broker come back with less than it had synced ([Loss]). Half of the time all brokers end with it, and it
-/// returns first.
+/// Lets one broker come back with less than it had synced ([Fault#LOSSES]). Half of the time all brokers end with it,
+/// and it returns first.
 ///
 /// A run has one such loss, so another replica has the records. The loss is one that the product promises to notice:
 /// the log ends below its saved watermark, or the directory's generation is below the recorded one.
-final class SimLosses {
+final class SimLosses implements Activity {
     /// The longest time for which the other brokers stay away.
     private static final int AWAY_MICROS_MAX = 3_500_000;
 
@@ -52,10 +51,11 @@ final class SimLosses {
         this.random = world.random("losses");
     }
 
-    void start() {
+    @Override
+    public void start() {
         cluster.plan
-                .loss()
-                .ifPresent(kind -> world.after(scaled(1_000_000 + random.nextInt(3_000_000)), () -> copy(kind)));
+                .among(Fault.LOSSES)
+                .forEach(kind -> world.after(scaled(1_000_000 + random.nextInt(3_000_000)), () -> copy(kind)));
     }
 
     private long scaled(long micros) {
@@ -67,7 +67,7 @@ final class SimLosses {
     }
 
     /// Repeats until a loss has happened, or the faults end.
-    private void copy(Loss kind) {
+    private void copy(Fault kind) {
         var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
         var copy = new Copy(node, node.directories(), snapshot(node), replicasOn(node));
         world.after(copy.replicas().isEmpty() ? 100_000 : scaled(1_200_000 + random.nextInt(1_500_000)), () -> {
@@ -87,7 +87,7 @@ final class SimLosses {
 
     private List<Replica> replicasOn(SimNode node) {
         var replicas = new ArrayList<Replica>();
-        for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
+        for (var topic : SimReplica.lastingTopics(cluster)) {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
                 view(node, id)
@@ -106,7 +106,7 @@ final class SimLosses {
     }
 
     /// @return whether something was lost
-    private boolean strike(Loss kind, Copy copy) throws IOException {
+    private boolean strike(Fault kind, Copy copy) throws IOException {
         var node = copy.node();
         if (!node.isRunning()
                 || copy.replicas().isEmpty()
@@ -115,10 +115,10 @@ final class SimLosses {
             return false;
         }
         end(node);
-        var done = kind == Loss.OLDER_DISK ? putDiskBack(copy) : harmReplica(kind, copy);
+        var done = kind == Fault.OLDER_DISK ? putDiskBack(copy) : harmReplica(kind, copy);
         done.ifPresent(what -> {
             victim = Optional.of(node);
-            cluster.diskFault("lost: " + kind);
+            world.tookEffect(kind);
             world.note(what, node.number(), 0, 0);
             world.say(() -> "loss on " + node + ": " + what);
             if (random.nextBoolean()) {
@@ -169,7 +169,7 @@ final class SimLosses {
         return Optional.empty();
     }
 
-    private Optional<String> harmReplica(Loss kind, Copy copy) throws IOException {
+    private Optional<String> harmReplica(Fault kind, Copy copy) throws IOException {
         var disk = copy.node().disk();
         // Most often one of the topic that the oracle watches closely.
         var watched = copy.replicas().stream()
@@ -184,10 +184,10 @@ final class SimLosses {
         }
         var before = snapshot(copy.node());
         Optional<String> done = Optional.empty();
-        if (kind == Loss.FOLDER) {
+        if (kind == Fault.LOST_FOLDER) {
             remove(disk, replica);
             done = Optional.of(directory + " is gone");
-        } else if (kind == Loss.SHORT_SEGMENT) {
+        } else if (kind == Fault.SHORT_SEGMENT) {
             var isSound = cluster.rot
                     .flips
                     .leftIn(new SimReplica(cluster, copy.node(), replica.id(), String.valueOf(directory.getFileName())))

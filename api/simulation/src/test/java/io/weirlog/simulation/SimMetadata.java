@@ -30,9 +30,6 @@ final class SimMetadata {
     private long requests;
     private long proposals;
     private long trailingProposals;
-    private long second;
-    private int proposalsInSecond;
-    private int proposalsInSecondMax;
 
     /// What a proposer learns.
     sealed interface Outcome {
@@ -106,20 +103,12 @@ final class SimMetadata {
         return trailingProposals;
     }
 
-    int proposalsInSecondMax() {
-        return proposalsInSecondMax;
-    }
-
     private void count(MetadataCommand command) {
         proposals++;
         trailingProposals +=
                 command instanceof MetadataCommand.RecordGeneration || command instanceof MetadataCommand.AlterArchive
                         ? 1
                         : 0;
-        var now = world.nowMicros() / 1_000_000;
-        proposalsInSecond = now == second ? proposalsInSecond + 1 : 1;
-        second = now;
-        proposalsInSecondMax = Math.max(proposalsInSecondMax, proposalsInSecond);
     }
 
     void propose(MetadataCommand command, Consumer<Outcome> answer) {
@@ -128,6 +117,9 @@ final class SimMetadata {
         var back = 200 + random.nextInt(3_000);
         var fate = lossy || isAway() ? random.nextInt(6) : 5;
         var late = random.nextInt(3) == 0 ? random.nextInt(20_000) : 200_000L + random.nextInt(2_000_000);
+        if (lossy && fate < 4) {
+            world.tookEffect(Fault.LOST_PROPOSALS);
+        }
         switch (fate) {
             case 0 -> {
                 var isKnown = random.nextBoolean();

@@ -161,6 +161,7 @@ final class SimNetwork {
 
     void resetOne() {
         if (!connections.isEmpty()) {
+            world.tookEffect(Fault.CONNECTION_RESET);
             connections.get(random.nextInt(connections.size())).breakNow(5_000);
         }
     }

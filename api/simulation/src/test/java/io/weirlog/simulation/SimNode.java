@@ -1,12 +1,15 @@
 package io.weirlog.simulation;
 
+import static io.weirlog.log.fault.Operation.READ;
+import static io.weirlog.log.fault.Operation.SYNC;
+import static io.weirlog.log.fault.Operation.WRITE;
+
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.Journal;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
-import io.weirlog.log.fault.Operation;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
@@ -57,7 +60,7 @@ final class SimNode {
         this.world = cluster.world;
         this.number = number;
         this.random = world.random("node " + number);
-        this.folders = random.nextInt(4) == 0 ? List.of(Path.of("/a"), Path.of("/b")) : List.of(Path.of("/a"));
+        this.folders = random.nextBoolean() ? List.of(Path.of("/a"), Path.of("/b")) : List.of(Path.of("/a"));
         this.disk = emptyDisk();
         this.directories = newDirectories();
     }
@@ -121,7 +124,7 @@ final class SimNode {
     /// Whether a sync has failed in this life. The kernel may have dropped what it could not write, so the next
     /// life cannot know that it has all that only the page cache had (R10).
     boolean hasFailedSync() {
-        return disk.faults().hasFailed(Operation.SYNC);
+        return disk.faults().hasFailed(SYNC);
     }
 
     // What its lives are given.
@@ -139,8 +142,12 @@ final class SimNode {
     }
 
     long syncMicros(Random chance) {
-        var micros = 50 + chance.nextInt(cluster.plan.syncMicros());
-        return world.nowMicros() < slowUntilMicros ? micros + 50_000 + chance.nextInt(450_000) : micros;
+        var micros = 50L + chance.nextInt(cluster.plan.syncMicros());
+        if (world.nowMicros() >= slowUntilMicros) {
+            return micros;
+        }
+        world.tookEffect(Fault.SLOW_DISK);
+        return micros + 50_000 + chance.nextInt(450_000);
     }
 
     List<Path> folders() {
@@ -227,9 +234,11 @@ final class SimNode {
         }
     }
 
-    /// The machine loses power.
+    /// The machine loses power. If that could take the last good copy of a batch, only the process dies.
     void crash() {
-        if (life != null) {
+        if (!cluster.rot.mayLosePower(this)) {
+            kill();
+        } else if (life != null) {
             var mode = randomLoss();
             world.say(() -> "n" + number + " crashes: " + mode);
             boots++;
@@ -241,6 +250,7 @@ final class SimNode {
         var ended = java.util.Objects.requireNonNull(life);
         world.note("end", number, lives, mode.name().hashCode());
         metadataPosition = Math.max(metadataPosition, ended.feed().position());
+        noteDiskFaults();
         ended.end();
         life = null;
         paused = false;
@@ -307,5 +317,22 @@ final class SimNode {
     void freeDisk() {
         diskIsFull = false;
         disk.faults().limitGrowth(Long.MAX_VALUE);
+    }
+
+    /// Notes the faults that calls to its disk have met in this life.
+    void noteDiskFaults() {
+        var faults = disk.faults();
+        if (faults.hasFailed(SYNC) || faults.hasFailed(WRITE)) {
+            world.tookEffect(Fault.FAILING_DISK);
+        }
+        if (faults.hasFailed(READ)) {
+            world.tookEffect(Fault.READ_ERRORS);
+        }
+        if (faults.hasRunOutOfRoom()) {
+            world.tookEffect(Fault.FULL_DISK);
+        }
+        if (faults.hasCrashed()) {
+            world.tookEffect(Fault.CRASH_IN_OPERATION);
+        }
     }
 }

@@ -33,7 +33,7 @@ final class SimProducers {
     private final SimWorld world;
     private final Random random;
     private final List<Producer> producers = new ArrayList<>();
-    private final List<Map<Long, Long>> idempotentValues = new ArrayList<>();
+    private final Map<Integer, Map<Long, Long>> idempotentValues = new HashMap<>();
     private long values = 1;
     private boolean stopped;
 
@@ -83,22 +83,30 @@ final class SimProducers {
         this.random = world.random("producers");
     }
 
-    void start() {
-        for (var id : cluster.partitionIds()) {
-            idempotentValues.add(new HashMap<>());
-            producers.add(new Producer(id, true, Acks.ALL));
-            producers.add(new Producer(id, false, Acks.ALL));
-            producers.add(new Producer(id, false, Acks.LEADER));
-        }
-        producers.forEach(producer -> producer.serveIn(random.nextInt(100_000)));
-    }
+    Activity writers(boolean idempotent) {
+        return new Activity() {
+            @Override
+            public void startOn(TopicPartition id) {
+                for (var acks : idempotent ? List.of(Acks.ALL) : List.of(Acks.ALL, Acks.LEADER)) {
+                    var producer = new Producer(id, idempotent, acks);
+                    producers.add(producer);
+                    producer.serveIn(random.nextInt(100_000));
+                }
+            }
 
-    void stop() {
-        stopped = true;
-    }
+            @Override
+            public void stop() {
+                stopped = true;
+            }
 
-    boolean areIdle() {
-        return producers.stream().allMatch(producer -> producer.window.isEmpty());
+            @Override
+            public Optional<String> unrest() {
+                return producers.stream()
+                        .filter(each -> !each.window.isEmpty() && !cluster.isLeftWithoutReplicas(each.partition))
+                        .map(each -> "a writer of p" + each.partition.partition() + " waits")
+                        .findFirst();
+            }
+        };
     }
 
     /// Puts one to three records into a batch, whose numbers follow each other.
@@ -147,13 +155,13 @@ final class SimProducers {
     /// Notes that a producer with a sequence sends these numbers to a partition.
     void sends(long producer, TopicPartition partition, long first, int records) {
         for (var value = first; value < first + records; value++) {
-            idempotentValues.get(partition.partition()).put(value, producer);
+            idempotentValues(partition.partition()).put(value, producer);
         }
     }
 
     /// Which producer has sent a value.
     Map<Long, Long> idempotentValues(int partition) {
-        return idempotentValues.get(partition);
+        return idempotentValues.computeIfAbsent(partition, _ -> new HashMap<>());
     }
 
     private final class Producer {
@@ -235,7 +243,7 @@ final class SimProducers {
             var batch = newBatch();
             window.sent(batch);
             newAtMicros = world.nowMicros() + 5_000 + random.nextInt(cluster.plan.appendEveryMicros());
-            world.after(2_000_000 + random.nextInt(20_000_000), () -> expire(batch));
+            world.after(cluster.plan.scaled(2_000_000 + random.nextInt(20_000_000)), () -> expire(batch));
             return Optional.of(batch);
         }
 
@@ -284,7 +292,9 @@ final class SimProducers {
                                     world.after(cluster.network.delay(), () -> done(batch, attempt, outcome));
                                 }
                             }))));
-            world.after(500_000 + random.nextInt(1_500_000), () -> done(batch, attempt, Outcome.UNKNOWN));
+            world.after(
+                    cluster.plan.scaled(500_000 + random.nextInt(1_500_000)),
+                    () -> done(batch, attempt, Outcome.UNKNOWN));
         }
 
         private void append(SimLife life, Batch batch, ByteBuffer bytes, short epochSent, Consumer<Outcome> answer) {
@@ -301,6 +311,7 @@ final class SimProducers {
         private Outcome judge(SimLife life, Batch batch, short epochSent, AppendResult result) {
             return switch (result) {
                 case AppendResult.Appended appended -> {
+                    world.tookEffect(idempotent ? Workload.IDEMPOTENT_WRITES : Workload.PLAIN_WRITES);
                     if (acks == Acks.ALL) {
                         cluster.oracle.writers.acknowledged(life, partition, batch, Optional.of(appended.baseOffset()));
                     }

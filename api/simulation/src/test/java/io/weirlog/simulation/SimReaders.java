@@ -13,7 +13,7 @@ import java.util.Random;
 
 /// Readers that fetch from any replica and follow the log's end while leaders change. Each sees every committed
 /// record once, and is refused no offset that is right.
-final class SimReaders {
+final class SimReaders implements Activity {
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
@@ -25,14 +25,13 @@ final class SimReaders {
         this.random = world.random("readers");
     }
 
-    void start() {
-        for (var id : cluster.partitionIds()) {
-            var reader = new Reader(id);
-            world.after(random.nextInt(100_000), reader::poll);
-        }
+    @Override
+    public void startOn(TopicPartition id) {
+        world.after(random.nextInt(100_000), new Reader(id)::poll);
     }
 
-    void stop() {
+    @Override
+    public void stop() {
         stopped = true;
     }
 

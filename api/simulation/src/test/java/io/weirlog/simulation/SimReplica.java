@@ -4,6 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.partition.PartitionView;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,10 +15,17 @@ import java.util.Optional;
 ///
 /// @param name of its directory
 record SimReplica(ClusterSim cluster, SimNode node, TopicPartition id, String name) {
-    /// The replicas that the latest metadata assign.
+    /// Returns the topics that are never deleted. Damage finds its files by name, so it is done only to these.
+    static List<TopicImage> lastingTopics(ClusterSim cluster) {
+        return MetadataImage.of(cluster.metadata.latest()).topics().stream()
+                .filter(topic -> !topic.name().startsWith(SimDeletedTopics.PREFIX))
+                .toList();
+    }
+
+    /// The replicas of lasting topics that the latest metadata assign.
     static List<SimReplica> all(ClusterSim cluster) {
         var replicas = new ArrayList<SimReplica>();
-        for (var topic : MetadataImage.of(cluster.metadata.latest()).topics()) {
+        for (var topic : lastingTopics(cluster)) {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
                 for (var broker : partition.replicas()) {
@@ -27,6 +35,12 @@ record SimReplica(ClusterSim cluster, SimNode node, TopicPartition id, String na
             }
         }
         return replicas;
+    }
+
+    static List<SimReplica> ofMainTopic(ClusterSim cluster) {
+        return all(cluster).stream()
+                .filter(replica -> replica.id.topicId().equals(ClusterSim.TOPIC))
+                .toList();
     }
 
     static Optional<PartitionLog> logOf(PartitionView view) {

@@ -41,9 +41,11 @@ final class SimRest {
         world.after(plan.scaled(5_000_000), this::restartWhereDisksFailed);
     }
 
-    /// In runs about disks the operator only restores the last complete replica: its loss breaks their premise.
+    /// Only a failed write, or a loss in the last complete replica, needs an operator. Brokers repair all else.
     private boolean needsOperator(SimNode node) {
-        return plan.isAboutDisks() ? cluster.losses.needsRemedy(node) : hasFailedDisk(node);
+        return (cluster.plan.has(Fault.FAILING_DISK) && hasFailedDisk(node))
+                || cluster.losses.needsRemedy(node)
+                || cluster.damage.needsRemedy(node);
     }
 
     private boolean hasFailedDisk(SimNode node) {
@@ -119,24 +121,16 @@ final class SimRest {
         if (failed.isPresent()) {
             return failed;
         }
-        if (!cluster.producers.areIdle() && !anyLeftWithoutReplicas()) {
-            return Optional.of("clients wait");
-        }
+
         for (var id : cluster.partitionIds()) {
-            var unrest = cluster.isLeftWithoutReplicas(id)
-                    ? Optional.<String>empty()
-                    : cluster.oracle.end.unrest(id).or(() -> cluster.consumers.unrest(id));
+            var unrest = cluster.isLeftWithoutReplicas(id) ? Optional.<String>empty() : cluster.oracle.end.unrest(id);
             if (unrest.isPresent()) {
                 return unrest;
             }
         }
-        return cluster.groups
-                .unrest()
-                .or(cluster.transactions::unrestOfTopic)
-                .or(cluster.transactions::unrest)
-                .or(cluster.committedReaders::unrest)
-                .or(() -> cluster.archive.flatMap(SimArchive::unrest))
-                .or(() -> plan.isAboutDisks() ? new SoundnessCheck(cluster).unrest() : Optional.empty());
+        return cluster.activities().stream()
+                .flatMap(activity -> activity.unrest().stream())
+                .findFirst();
     }
 
     private boolean isInService(SimLife life) {
@@ -146,9 +140,5 @@ final class SimRest {
                         .map(broker -> broker.epoch())
                         .equals(life.epoch())
                 && life.epoch().isPresent();
-    }
-
-    private boolean anyLeftWithoutReplicas() {
-        return cluster.partitionIds().stream().anyMatch(cluster::isLeftWithoutReplicas);
     }
 }

@@ -6,10 +6,18 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import java.util.Random;
 
-/// Brings about an unclean election of a replica with another history than the archive's, which chance hardly does.
-/// A leader is cut off and goes on writing. Its successor archives other records, and then only the first can lead.
-record SimRivals(ClusterSim cluster, Random random, TopicPartition id) {
-    void start() {
+/// Brings about an unclean election of a replica with another history than the committed one, which chance hardly does.
+/// A leader is cut off and goes on writing. Its successor commits other records, and then only the first can lead.
+record SimRivals(ClusterSim cluster, Random random, TopicPartition id) implements Activity {
+    SimRivals(ClusterSim cluster) {
+        this(cluster, cluster.world.random("rivals"), cluster.partitionIds().getFirst());
+    }
+
+    @Override
+    public void start() {
+        if (!cluster.plan.unclean() || random.nextInt(4) == 0) {
+            return;
+        }
         cluster.world.after(500_000 + random.nextInt(700_000), () -> {
             var image = cluster.latestPartition(id);
             image.leader()
@@ -38,14 +46,11 @@ record SimRivals(ClusterSim cluster, Random random, TopicPartition id) {
             if (cluster.isCalm()) {
                 return;
             }
-            var head = MetadataImage.of(cluster.metadata.latest()).archiveHead(id);
-            if (head.flatMap(ArchiveHead::lastEpoch)
-                    .filter(last -> last.isAfter(epoch))
-                    .isEmpty()) {
+            if (!hasSuccessorWritten(epoch)) {
                 awaitSuccessor(first, epoch);
                 return;
             }
-            cluster.world.count("archive: leader of another history returns");
+            cluster.world.count("leader of another history returns");
             cluster.network.cutController(first, false);
             for (var other : cluster.nodes()) {
                 if (other.number() != first) {
@@ -54,5 +59,17 @@ record SimRivals(ClusterSim cluster, Random random, TopicPartition id) {
                 }
             }
         });
+    }
+
+    /// In a run with an archive, the successor's records must be archived too.
+    private boolean hasSuccessorWritten(LeaderEpoch epoch) {
+        if (cluster.archive.isEmpty()) {
+            return cluster.oracle.truth(id).committed.stream().anyMatch(entry -> entry.epoch() > epoch.value());
+        }
+        return MetadataImage.of(cluster.metadata.latest())
+                .archiveHead(id)
+                .flatMap(ArchiveHead::lastEpoch)
+                .filter(last -> last.isAfter(epoch))
+                .isPresent();
     }
 }

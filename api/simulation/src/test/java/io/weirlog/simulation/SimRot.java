@@ -1,27 +1,29 @@
 package io.weirlog.simulation;
 
+import static io.weirlog.log.fault.Operation.READ;
+
+import io.weirlog.common.Durability;
 import io.weirlog.log.StoredLog;
 import io.weirlog.log.fault.LossMode;
-import io.weirlog.log.fault.Operation;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.simulation.FlippedBatches.Stored;
-import io.weirlog.simulation.SimPlan.DiskFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /// Flips bits in the files of running and stopped brokers, and fails their reads, among all other faults of a run.
 /// Brokers must find the damage and repair it without an operator (L3).
-final class SimRot {
+final class SimRot implements Activity {
     final FlippedBatches flips;
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
-    private final List<DiskFault> kinds;
+    private final List<Fault> kinds;
     private final int everyMicros;
 
     SimRot(ClusterSim cluster) {
@@ -29,13 +31,12 @@ final class SimRot {
         this.world = cluster.world;
         this.random = world.random("rot");
         this.flips = new FlippedBatches(cluster);
-        this.kinds = Stream.of(DiskFault.BATCH_BITS, DiskFault.OTHER_BITS, DiskFault.READ_ERRORS)
-                .filter(cluster.plan::has)
-                .toList();
+        this.kinds = cluster.plan.among(Fault.ROT);
         this.everyMicros = 40_000 + random.nextInt(400_000);
     }
 
-    void start() {
+    @Override
+    public void start() {
         if (kinds.isEmpty() || cluster.isCalm()) {
             return;
         }
@@ -47,20 +48,30 @@ final class SimRot {
         });
     }
 
-    /// Makes up for a run whose disk faults have all missed.
-    void end() {
-        while (cluster.plan.isAboutDisks() && !cluster.hadDiskFault()) {
-            strike(DiskFault.OTHER_BITS);
-        }
+    /// At the first level a killed broker's copy no longer counts as complete.
+    @Override
+    public int levelNeeded() {
+        return cluster.plan.has(Fault.BATCH_BITS) ? Feature.BOOT_IDS.since() : FeatureRange.FIRST_LEVEL;
     }
 
-    private void strike(DiskFault kind) {
+    /// Whether each damaged batch keeps a good copy if this node loses its page cache.
+    boolean mayLosePower(SimNode node) {
+        return cluster.plan.durability() == Durability.FSYNC
+                || !cluster.plan.has(Fault.BATCH_BITS)
+                || (!isAnyCrashing() && flips.canDoWithout(node));
+    }
+
+    private boolean isAnyCrashing() {
+        return cluster.nodes().stream().anyMatch(each -> each.disk().faults().hasCrashed());
+    }
+
+    private void strike(Fault kind) {
         var replica = any(SimReplica.all(cluster));
         var node = replica.node();
-        if (cluster.nodes().stream().anyMatch(each -> each.disk().faults().hasCrashed())) {
+        if (isAnyCrashing()) {
             return; // That life ends with the event that is running.
         }
-        if (kind == DiskFault.READ_ERRORS) {
+        if (kind == Fault.READ_ERRORS) {
             if (failsReads(node)) {
                 failRead(node);
             }
@@ -68,15 +79,18 @@ final class SimRot {
         }
         boolean flipped;
         try (var _ = node.disk().faults().spared()) {
-            flipped = kind == DiskFault.BATCH_BITS ? flipInBatch(replica) : flipInOtherFile(replica);
+            flipped = kind == Fault.BATCH_BITS ? flipInBatch(replica) : flipInOtherFile(replica);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+        if (flipped) {
+            world.tookEffect(kind);
         }
         if (flipped && replica.log().isEmpty()) {
             takeBackTornEnds(replica);
         }
         // Only a start reads most of the other files.
-        if (flipped && random.nextInt(kind == DiskFault.OTHER_BITS ? 4 : 12) == 0) {
+        if (flipped && random.nextInt(kind == Fault.OTHER_BITS ? 4 : 12) == 0) {
             restartSoon(node);
         }
     }
@@ -87,15 +101,15 @@ final class SimRot {
 
     /// An unreadable copy of a damaged text file leaves no good one, so each broker gets only one of the two faults.
     private boolean failsReads(SimNode node) {
-        return cluster.plan.has(DiskFault.READ_ERRORS)
-                && (!cluster.plan.has(DiskFault.OTHER_BITS) || (node.number() + everyMicros) % 2 == 0);
+        return cluster.plan.has(Fault.READ_ERRORS)
+                && (!cluster.plan.has(Fault.OTHER_BITS) || (node.number() + everyMicros) % 2 == 0);
     }
 
     private void failRead(SimNode node) {
         var nth = 1 + random.nextInt(30);
-        cluster.diskFault(node.isRunning() ? "read error" : "read error in a start");
+
         world.say(() -> "rot on " + node + ": read " + nth + " fails");
-        node.disk().faults().failNth(Operation.READ, nth);
+        node.disk().faults().failNth(READ, nth);
     }
 
     private void restartSoon(SimNode node) {
@@ -198,7 +212,7 @@ final class SimRot {
 
     private void flip(SimNode node, Path file, long bit, String what) throws IOException {
         node.disk().flipBit(file, bit);
-        cluster.diskFault(what);
+        world.count("disk fault: " + what);
         world.note("rot", node.number(), 0, bit);
         world.say(() -> "rot on " + node + ": " + file + " has a wrong bit " + bit % 8 + " in byte " + bit / 8);
     }

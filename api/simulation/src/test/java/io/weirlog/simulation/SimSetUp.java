@@ -46,9 +46,10 @@ final class SimSetUp {
                 node.knownAs(epoch);
             }
         }
-        metadata.setUp(new MetadataCommand.FinalizeFeatureLevel(metadata.newRequest(), FeatureRange.SUPPORTED.max()));
+        var level = firstLevel();
+        metadata.setUp(new MetadataCommand.FinalizeFeatureLevel(metadata.newRequest(), level));
         ClusterOracle.check(
-                metadata.latest().featureLevel() == FeatureRange.SUPPORTED.max(),
+                metadata.latest().featureLevel() == level,
                 "the cluster stays at feature level %s",
                 metadata.latest().featureLevel());
         if (plan.archive().isPresent()) {
@@ -58,23 +59,30 @@ final class SimSetUp {
         createTopics();
     }
 
+    private int firstLevel() {
+        var highest = FeatureRange.SUPPORTED.max();
+        var needed = cluster.activities().stream()
+                .mapToInt(Activity::levelNeeded)
+                .max()
+                .orElseThrow();
+        return plan.has(Operation.RISING_LEVEL) && needed < highest
+                ? cluster.world.random("first level").nextInt(needed, highest)
+                : highest;
+    }
+
     private void createTopics() {
         var configs = new HashMap<String, String>();
         configs.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(plan.inSyncMin()));
         configs.put(TopicConfigs.DURABILITY, plan.durability().configValue());
         configs.put(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE, Boolean.toString(plan.unclean()));
         configs.put(TopicConfigs.SEGMENT_BYTES, "4096");
-        configs.put(TopicConfigs.SEGMENT_INDEX_BYTES, "400");
+        // A full index of the smaller size closes a segment after about a kilobyte, so short runs have several.
+        configs.put(TopicConfigs.SEGMENT_INDEX_BYTES, plan.isLong() ? "400" : "64");
         configs.put(TopicConfigs.INDEX_INTERVAL_BYTES, "200");
         configs.put(TopicConfigs.FILE_DELETE_DELAY_MS, "0");
         // The times of records are their numbers. With a limit of centuries retention reads them and deletes nothing.
-        configs.put(TopicConfigs.RETENTION_MS, plan.isAboutDisks() ? "9000000000000" : "-1");
-        if (plan.compacted()) {
-            configs.put(TopicConfigs.CLEANUP_POLICY, "compact");
-            configs.put(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO, "0.1");
-            configs.put(TopicConfigs.DELETE_RETENTION_MS, "300");
-        }
-        plan.archive().ifPresent(archive -> configs.putAll(archive.configs()));
+        configs.put(TopicConfigs.RETENTION_MS, "9000000000000");
+        cluster.activities().forEach(activity -> activity.configure(configs));
         metadata.setUp(new MetadataCommand.CreateTopic(
                 metadata.newRequest(),
                 ClusterSim.TOPIC_NAME,
@@ -82,8 +90,7 @@ final class SimSetUp {
                 plan.partitions(),
                 plan.replicas(),
                 configs));
-        cluster.groups.setUp();
-        cluster.transactions.setUp();
+        cluster.activities().forEach(Activity::setUp);
         cluster.nodes().forEach(this::createDirectories);
     }
 

@@ -19,15 +19,6 @@ import java.util.function.Consumer;
 
 /// The object store of a run. It fails, stalls, returns wrong bytes, and completes calls after they have failed.
 final class SimStore implements ObjectStore {
-    enum Trouble {
-        /// Every call fails.
-        OUTAGE,
-        /// Some calls fail: before their effect, after it, or with an effect much later.
-        FLAKY,
-        STALL,
-        /// Some reads find a wrong bit, a shortened object, or none.
-        GARBLED
-    }
 
     private static final List<FaultyStore.Fault> FAULTS = List.of(FaultyStore.Fault.values());
 
@@ -37,7 +28,7 @@ final class SimStore implements ObjectStore {
     private final SimWorld world;
     private final Random random;
     private final Consumer<String> deleting;
-    private final Map<Trouble, Long> untilMicros = new EnumMap<>(Trouble.class);
+    private final Map<Fault, Long> untilMicros = new EnumMap<>(Fault.class);
     private final Set<String> attempted = new HashSet<>();
     private final Set<String> confirmed = new HashSet<>();
 
@@ -48,8 +39,8 @@ final class SimStore implements ObjectStore {
         this.deleting = deleting;
     }
 
-    void suffer(Trouble trouble, long micros) {
-        world.count("store: " + trouble);
+    void suffer(Fault trouble, long micros) {
+
         world.say(() -> "store: " + trouble + " for " + micros / 1000 + " ms");
         untilMicros.merge(trouble, world.nowMicros() + micros, Math::max);
     }
@@ -58,14 +49,20 @@ final class SimStore implements ObjectStore {
         untilMicros.clear();
     }
 
-    private boolean has(Trouble trouble) {
+    private boolean has(Fault trouble) {
         return world.nowMicros() < untilMicros.getOrDefault(trouble, 0L);
     }
 
     /// A call cannot block the simulator's only thread, so the task that makes it is delayed.
     Executor executorOf(SimLife life) {
-        return task -> life.after(
-                100 + random.nextInt(has(Trouble.STALL) ? 900_000 : random.nextInt(8) == 0 ? 60_000 : 5_000), task);
+        return task -> {
+            if (has(Fault.STORE_STALL)) {
+                world.tookEffect(Fault.STORE_STALL);
+            }
+            life.after(
+                    100 + random.nextInt(has(Fault.STORE_STALL) ? 900_000 : random.nextInt(8) == 0 ? 60_000 : 5_000),
+                    task);
+        };
     }
 
     /// Whether the object exists, and its writer has learned that.
@@ -86,10 +83,10 @@ final class SimStore implements ObjectStore {
     @Override
     public long get(String key, long position, long bytesMax, OutputStream sink) throws IOException {
         var object = sound.objects().get(key);
-        if (object == null || !has(Trouble.GARBLED) || random.nextBoolean()) {
+        if (object == null || !has(Fault.STORE_GARBLED) || random.nextBoolean()) {
             return faulty(() -> sound.get(key, position, bytesMax, sink));
         }
-        world.count("store: wrong answer to a read");
+        world.tookEffect(Fault.STORE_GARBLED);
         var wrong = new FaultyStore();
         var at = (int) (position + random.nextLong(Math.min(bytesMax, object.length - position)));
         if (random.nextBoolean()) {
@@ -130,11 +127,14 @@ final class SimStore implements ObjectStore {
     }
 
     private FaultyStore.Fault faultOf(FaultyStore.Call call, String key) {
-        var fault = has(Trouble.OUTAGE)
+        var fault = has(Fault.STORE_OUTAGE)
                 ? FaultyStore.Fault.UNAVAILABLE
-                : has(Trouble.FLAKY) && random.nextInt(3) == 0
+                : has(Fault.STORE_FLAKY) && random.nextInt(3) == 0
                         ? FAULTS.get(random.nextInt(FAULTS.size()))
                         : FaultyStore.Fault.NONE;
+        if (fault != FaultyStore.Fault.NONE) {
+            world.tookEffect(has(Fault.STORE_OUTAGE) ? Fault.STORE_OUTAGE : Fault.STORE_FLAKY);
+        }
         if (call == FaultyStore.Call.PUT || call == FaultyStore.Call.DELETE) {
             world.count("store: " + call + " with fault " + fault);
             world.say(() -> "store: " + call + " " + key + " with fault " + fault);

@@ -147,6 +147,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
     @Override
     void done(Boolean isWritten) {
         transaction.isAcknowledged = true;
+        cluster.world.tookEffect(Workload.TRANSACTIONS);
         process.next(transaction);
     }
 

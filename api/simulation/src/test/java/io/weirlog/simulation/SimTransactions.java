@@ -7,6 +7,7 @@ import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.coordinator.transaction.TransactionalId;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopics;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 
 /// Clients of the brokers' transactions, the ways between them and their coordinators, and what is known of each
 /// transaction: its end is what its first marker says.
-final class SimTransactions {
+final class SimTransactions implements Activity {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 3));
     private static final long FIRST_PRODUCER_ID = 1_000;
     /// How long a coordinator holds its answer to a leader, and how long that waits for it.
@@ -58,19 +59,26 @@ final class SimTransactions {
         this.markers = new SimMarkers(cluster, deadlines);
     }
 
-    void setUp() {
-        if (cluster.plan.transactions()) {
-            topic.create();
-            producers.add(new SimTransactor(cluster, "riser", true));
-            producers.add(new SimTransactor(cluster, "keeper", false));
-        }
+    @Override
+    public void setUp() {
+
+        topic.create();
+        producers.add(new SimTransactor(cluster, "riser", true));
+        producers.add(new SimTransactor(cluster, "keeper", false));
     }
 
-    void start() {
+    @Override
+    public int levelNeeded() {
+        return Feature.TRANSACTIONS.since();
+    }
+
+    @Override
+    public void start() {
         producers.forEach(SimTransactor::start);
     }
 
-    void stop() {
+    @Override
+    public void stop() {
         producers.forEach(SimTransactor::stop);
     }
 
@@ -115,14 +123,14 @@ final class SimTransactions {
         return transaction == null ? "in no transaction" : transaction + ", ended by " + outcome(transaction);
     }
 
-    /// What keeps the transactions; empty if it is complete.
-    Optional<String> unrestOfTopic() {
-        return topic.unrest();
+    @Override
+    public Optional<String> unrest() {
+        return topic.unrest().or(this::unended);
     }
 
     /// Why transactions have not come to an end, while everything else has; empty if they have. They may take a
     /// timeout, and some time for the markers.
-    Optional<String> unrest() {
+    private Optional<String> unended() {
         if (isLeftWithoutCoordinators()) {
             return Optional.empty();
         }
@@ -148,7 +156,7 @@ final class SimTransactions {
 
     /// What nobody may lead gets no marker any more.
     private boolean lacksLeadersForMarkers() {
-        return cluster.partitionIds().stream().anyMatch(cluster::isLeftWithoutReplicas);
+        return SimReplica.all(cluster).stream().map(SimReplica::id).anyMatch(cluster::isLeftWithoutReplicas);
     }
 
     private Optional<String> hanging(TopicPartition id) {
@@ -195,12 +203,10 @@ final class SimTransactions {
     }
 
     /// Transactions have ended in time, and clients were told the truth.
-    void checkEnd() {
+    @Override
+    public void check() {
         if (!isLeftWithoutCoordinators()) {
-            deadlines.check(
-                    cluster.lastFaultMicros(),
-                    world.nowMicros(),
-                    id -> cluster.partitionIds().contains(id) && cluster.isLeftWithoutReplicas(id));
+            deadlines.check(cluster.lastFaultMicros(), world.nowMicros(), cluster::isLeftWithoutReplicas);
         }
         var mayMissMarkers = isLeftWithoutCoordinators() || lacksLeadersForMarkers();
         for (var transaction : producers.stream()

@@ -39,12 +39,13 @@ final class SimTransactor {
         this.id = id;
         this.rises = rises;
         this.random = world.random("transactor " + id);
-        this.timeoutMillis = TIMEOUT_MILLIS_MAX / 8 + random.nextInt(TIMEOUT_MILLIS_MAX * 7 / 8);
+        this.timeoutMillis =
+                (int) cluster.plan.scaled(TIMEOUT_MILLIS_MAX / 8 + random.nextInt(TIMEOUT_MILLIS_MAX * 7 / 8));
     }
 
     void start() {
         startAnother(500_000);
-        world.after(3_000_000 + random.nextInt(20_000_000), () -> startAnother(1));
+        world.after(cluster.plan.scaled(3_000_000 + random.nextInt(20_000_000)), () -> startAnother(1));
     }
 
     /// Takes over from whoever uses the id now.

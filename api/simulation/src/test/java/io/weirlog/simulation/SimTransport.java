@@ -30,11 +30,6 @@ final class SimTransport implements ReplicaTransport {
     }
 
     @Override
-    public long openWaitMillis() {
-        return SimPlan.holdsEarlyOpens(cluster.world.seed) ? ReplicaTransport.super.openWaitMillis() : 0;
-    }
-
-    @Override
     public Outbound<ToLeader> connect(BrokerId leader, Listener listener) {
         cluster.world.count("stream between brokers opened");
         var stream = new Stream(leader.value(), listener);

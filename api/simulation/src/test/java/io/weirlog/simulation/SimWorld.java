@@ -136,6 +136,11 @@ final class SimWorld {
         coverage.merge(reached, 1L, Long::sum);
     }
 
+    /// Notes that an ingredient was not only drawn, but has changed what the cluster did.
+    void tookEffect(Ingredient ingredient) {
+        count(ingredient.name());
+    }
+
     Map<String, Long> coverage() {
         return coverage;
     }

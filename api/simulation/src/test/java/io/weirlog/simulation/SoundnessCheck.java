@@ -1,7 +1,5 @@
 package io.weirlog.simulation;
 
-import static io.weirlog.simulation.ClusterOracle.check;
-
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import java.io.IOException;
@@ -11,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// L3: after disk faults every replica of every topic becomes sound again.
-record SoundnessCheck(ClusterSim cluster) {
+record SoundnessCheck(ClusterSim cluster) implements Activity {
     private static final int BUFFER_BYTES = 8 << 10;
 
     private List<SimReplica> replicas() {
@@ -21,7 +19,8 @@ record SoundnessCheck(ClusterSim cluster) {
     }
 
     /// Names a replica that still has a damaged batch.
-    Optional<String> unrest() {
+    @Override
+    public Optional<String> unrest() {
         return replicas().stream()
                 .flatMap(replica -> cluster.rot.flips.leftIn(replica).stream()
                         .map(stored -> "L3: " + replica + " has not repaired " + stored.batch()))
@@ -29,11 +28,12 @@ record SoundnessCheck(ClusterSim cluster) {
     }
 
     /// Validates all batches and indexes, also those that no fault has touched.
-    void checkEnd() {
+    @Override
+    public void check() {
         var buffer = ByteBuffer.allocate(BUFFER_BYTES);
         for (var replica : replicas()) {
             var log = replica.log();
-            check(log.isPresent(), "L3: %s is out of service", replica);
+            ClusterOracle.check(log.isPresent(), "L3: %s is out of service", replica);
             try {
                 scrub(replica, log.orElseThrow(), buffer);
             } catch (IOException e) {
@@ -46,7 +46,7 @@ record SoundnessCheck(ClusterSim cluster) {
         var scrub = log.scrub(Offset.ZERO, log.logEndOffset());
         while (!scrub.isDone()) {
             var finding = scrub.step(buffer).finding();
-            check(finding.isEmpty(), "L3: %s is not sound: %s", replica, finding);
+            ClusterOracle.check(finding.isEmpty(), "L3: %s is not sound: %s", replica, finding);
         }
     }
 }

@@ -23,6 +23,7 @@ public final class Faults {
     private int boundaries;
     private boolean spared;
     private boolean crashed;
+    private boolean ranOutOfRoom;
     private long freeBytes = Long.MAX_VALUE;
     private int openFiles;
     private int openFilesMax = Integer.MAX_VALUE;
@@ -96,6 +97,10 @@ public final class Faults {
         return failed.contains(operation);
     }
 
+    public boolean hasRunOutOfRoom() {
+        return ranOutOfRoom;
+    }
+
     public boolean hasCrashed() {
         return crashed;
     }
@@ -166,6 +171,7 @@ public final class Faults {
     long takeRoom(long bytes) {
         var taken = Math.min(bytes, freeBytes);
         freeBytes -= taken;
+        ranOutOfRoom |= taken < bytes;
         return taken;
     }
 

@@ -35,11 +35,6 @@ public interface ReplicaTransport {
         return otherwise;
     }
 
-    /// Returns how long a follower's `Open` may wait for this broker to begin its leader epoch; 0 refuses it at once.
-    default long openWaitMillis() {
-        return 3_000;
-    }
-
     /// Opens a stream to the broker of some leaders. Does not wait for it: if it cannot be had, it ends.
     Outbound<ToLeader> connect(BrokerId leader, Listener listener);
 

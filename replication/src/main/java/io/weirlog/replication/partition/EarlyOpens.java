@@ -14,6 +14,8 @@ import java.util.function.Predicate;
 ///
 /// For the owner thread.
 final class EarlyOpens {
+    private static final long WAIT_MILLIS_MAX = 3_000;
+
     record Held(FollowerStream stream, FollowerMessage.Open open, long deadlineMillis) {}
 
     private final HostServices services;
@@ -29,14 +31,13 @@ final class EarlyOpens {
     /// @param leading whether this broker has begun the assignment's epoch
     boolean hold(FollowerStream stream, FollowerMessage.Open open, PartitionAssignment known, boolean leading) {
         held.removeIf(one -> one.stream().follower().equals(stream.follower()));
-        long waitMillis = services.transport().openWaitMillis();
+
         boolean early = open.leaderEpoch().equals(known.leaderEpoch())
                 ? !leading && known.isLedBy(services.self())
                 : open.leaderEpoch().isAfter(known.leaderEpoch());
         return early
-                && waitMillis > 0
                 && known.metadata().replicas().contains(stream.follower())
-                && held.add(new Held(stream, open, services.nowMillis() + waitMillis));
+                && held.add(new Held(stream, open, services.nowMillis() + WAIT_MILLIS_MAX));
     }
 
     void forget(FollowerStream stream) {

@@ -14,9 +14,9 @@ public final class UnreadAnswers {
     /// Clients may take their time, but not where others wait for the memory.
     private static final long HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    static final int BURST_BYTES_MAX = 256 << 10;
+    /// How much may be sent to a transport that reports itself full.
+    private static final int BURST_BYTES_MAX = 256 << 10;
 
-    private final int burstBytesMax;
     private final RequestMemory memory;
     private final Optional<ClientIdentity> peer;
     private final Context context = Context.current();
@@ -28,12 +28,7 @@ public final class UnreadAnswers {
 
     /// Must be called in the call's context.
     public UnreadAnswers(RequestMemory memory, Optional<ClientIdentity> peer) {
-        this(memory, peer, BURST_BYTES_MAX);
-    }
 
-    /// @param burstBytesMax how much may be sent to a transport that reports itself full
-    UnreadAnswers(RequestMemory memory, Optional<ClientIdentity> peer, int burstBytesMax) {
-        this.burstBytesMax = burstBytesMax;
         this.memory = memory;
         this.peer = peer;
     }
@@ -44,7 +39,7 @@ public final class UnreadAnswers {
     }
 
     boolean allowBurst() {
-        return bytes < burstBytesMax;
+        return bytes < BURST_BYTES_MAX;
     }
 
     public void add(long sentBytes) {

@@ -66,14 +66,14 @@ public final class ReadPort {
     ///
     /// @param executor runs one task after the other
     public StreamObserver<ConsumeRequest> open(
-            ServerCallStreamObserver<Framed<ConsumeResponse>> responses, Executor executor, boolean bursts) {
+            ServerCallStreamObserver<Framed<ConsumeResponse>> responses, Executor executor) {
         return new ConsumeStream(
                 facts,
                 openStreams,
                 subscriptions,
                 reader,
                 responses,
-                new UnreadAnswers(unread, Optional.empty(), bursts ? UnreadAnswers.BURST_BYTES_MAX : 0),
+                new UnreadAnswers(unread, Optional.empty()),
                 MoreExecutors.newSequentialExecutor(executor),
                 Optional.empty(),
                 Optional.empty());

@@ -1,0 +1,41 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.image.FeatureRange;
+import java.util.Map;
+import java.util.Optional;
+
+/// A part of a run, with its oracle. The run calls the methods in the order in which they are declared.
+///
+/// The activity of an [Ingredient] calls [SimWorld#tookEffect] once the cluster has really done what it asks for.
+interface Activity {
+    /// Returns the lowest feature level at which the cluster may start.
+    default int levelNeeded() {
+        return FeatureRange.FIRST_LEVEL;
+    }
+
+    /// Changes the configs that the main topic is created with.
+    default void configure(Map<String, String> configs) {}
+
+    /// Writes metadata before any broker runs.
+    default void setUp() {}
+
+    default void start() {}
+
+    /// Starts the work on a partition of the main topic. A partition may be added at any later time.
+    default void startOn(TopicPartition id) {}
+
+    /// Ends its faults. Clients go on for a while.
+    default void calm() {}
+
+    /// Begins no new work from now on.
+    default void stop() {}
+
+    /// Returns why it is not at rest. The run fails if that lasts for a minute.
+    default Optional<String> unrest() {
+        return Optional.empty();
+    }
+
+    /// Checks the cluster at rest.
+    default void check() {}
+}

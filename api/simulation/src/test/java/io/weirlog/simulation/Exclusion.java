@@ -1,0 +1,43 @@
+package io.weirlog.simulation;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/// Keeps each ingredient of one set out of the runs that have an ingredient of the other.
+record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ingredient> those, String reason) {
+    static final List<Exclusion> ALL = List.of(
+            new Exclusion(
+                    "one good copy",
+                    EnumSet.of(Fault.BATCH_BITS),
+                    EnumSet.of(Fault.UNCLEAN_ELECTION, Fault.FAILING_DISK, Fault.DAMAGED_TAIL),
+                    "a repair needs a good copy, which these may take at a moment that no guard can foresee"),
+            new Exclusion(
+                    "one loss",
+                    Fault.LOSSES,
+                    EnumSet.of(Fault.DAMAGED_TAIL, Fault.LOSSES.toArray(Fault[]::new)),
+                    "a second loss of synced records may take their last copy"),
+            new Exclusion(
+                    "short log leads",
+                    Fault.LOSSES,
+                    Set.of(Fault.UNCLEAN_ELECTION),
+                    "a topic that allows unclean elections lets a short log lead without an election (R12)"),
+            new Exclusion(
+                    "compacted rival",
+                    Set.of(Workload.COMPACTION),
+                    Set.of(Fault.UNCLEAN_ELECTION),
+                    "the oracle cannot learn the history of an unclean leader from a log with gaps"),
+            new Exclusion(
+                    "compacted start",
+                    Set.of(Workload.COMPACTION),
+                    Set.of(Operation.RECORD_DELETIONS),
+                    "brokers refuse to delete records of a compacted topic"));
+
+    static boolean separates(Ingredient one, Ingredient other) {
+        return ALL.stream().anyMatch(each -> each.names(one, other) || each.names(other, one));
+    }
+
+    private boolean names(Ingredient one, Ingredient other) {
+        return these.contains(one) && those.contains(other);
+    }
+}

@@ -1,0 +1,37 @@
+package io.weirlog.simulation;
+
+import io.weirlog.common.InvariantViolation;
+import io.weirlog.replication.core.Bug;
+import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// The start of every run. It takes and returns only types of the JDK, so it can be called across class loaders.
+public final class SimEntry {
+    static final String TRACE = "trace";
+
+    private SimEntry() {}
+
+    /// @param bug the name of a known bug to put back, which needs patched classes
+    /// @param story gets all events
+    /// @return how often each case was reached or an ingredient took effect, and the hash of the run under [#TRACE]
+    /// @throws AssertionError if an oracle or an invariant of the product is violated
+    public static Map<String, Long> run(long seed, Optional<String> bug, Optional<PrintStream> story) {
+        var known = bug.map(Bug::valueOf);
+        known.ifPresent(BugInForce::set);
+        story.ifPresent(_ -> LoggedErrors.logEverything());
+        var cluster =
+                new ClusterSim(seed, known.<SimSwitches>map(BuggySwitches::new).orElseGet(SimSwitches::new), story);
+        try {
+            cluster.run();
+        } catch (ClusterOracle.Violation | InvariantViolation e) {
+            throw new AssertionError(e.getMessage(), e);
+        }
+        var counts = new HashMap<>(cluster.world.coverage());
+        counts.put("events", cluster.world.events());
+        counts.put("simulated seconds", cluster.world.nowMillis() / 1000);
+        counts.put(TRACE, cluster.world.traceHash());
+        return counts;
+    }
+}

@@ -1,0 +1,48 @@
+package io.weirlog.simulation;
+
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.image.FeatureRange;
+import java.util.Optional;
+import java.util.Random;
+
+/// Raises the feature level, in one step or several, from the lower one that [SimSetUp] has chosen. Every broker must
+/// end at the highest level.
+final class SimRisingLevel implements Activity {
+    private final ClusterSim cluster;
+    private final SimWorld world;
+    private final Random random;
+
+    SimRisingLevel(ClusterSim cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.random = world.random("rising level");
+    }
+
+    @Override
+    public void start() {
+        world.after(random.nextLong(Math.max(100_000, cluster.plan.calmMicros() - world.nowMicros())), this::raise);
+    }
+
+    private void raise() {
+        var before = cluster.metadata.latest().featureLevel();
+        if (before == FeatureRange.SUPPORTED.max()) {
+            return;
+        }
+        var level = random.nextInt(before, FeatureRange.SUPPORTED.max()) + 1;
+        cluster.metadata.propose(new MetadataCommand.FinalizeFeatureLevel(cluster.metadata.newRequest(), level), _ -> {
+            if (cluster.metadata.latest().featureLevel() > before && !cluster.isCalm()) {
+                world.tookEffect(Operation.RISING_LEVEL);
+            }
+        });
+        start();
+    }
+
+    @Override
+    public Optional<String> unrest() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.life().stream())
+                .filter(life -> life.feed().image().featureLevel() < FeatureRange.SUPPORTED.max())
+                .map(life -> life + " is not at the highest feature level")
+                .findFirst();
+    }
+}

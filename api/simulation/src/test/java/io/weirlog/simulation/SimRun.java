@@ -1,0 +1,51 @@
+package io.weirlog.simulation;
+
+import io.weirlog.replication.core.Bug;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/// The result of one seed. This is the only caller of [SimEntry], and chooses the classes that it runs in.
+///
+/// @param counts empty if it failed
+record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
+    private static final ClassLoader SOUND = SimRun.class.getClassLoader();
+    private static final ClassLoader BUGGY = BugPatches.classes();
+
+    static {
+        // While one thread initializes the logging, other threads would get a substitute.
+        var _ = LoggerFactory.getILoggerFactory();
+    }
+
+    static SimRun of(long seed) {
+        return of(seed, Optional.empty(), Optional.empty());
+    }
+
+    @SuppressWarnings("unchecked")
+    static SimRun of(long seed, Optional<Bug> bug, Optional<PrintStream> story) {
+        try {
+            var counts = Class.forName(SimEntry.class.getName(), true, bug.isPresent() ? BUGGY : SOUND)
+                    .getMethod("run", long.class, Optional.class, Optional.class)
+                    .invoke(null, seed, bug.map(Bug::name), story);
+            return new SimRun((Map<String, Long>) counts, Optional.empty());
+        } catch (InvocationTargetException e) {
+            return failed(e.getTargetException());
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("the simulator cannot be loaded", e);
+        }
+    }
+
+    static SimRun failed(Throwable failure) {
+        return new SimRun(Map.of(), Optional.of(failure));
+    }
+
+    /// Runs a seed twice, and fails if the runs differ.
+    static SimRun twice(long seed) {
+        var first = of(seed);
+        return first.failure.isPresent() || first.equals(of(seed))
+                ? first
+                : failed(new AssertionError("the second run differs"));
+    }
+}

@@ -1,0 +1,20 @@
+package io.weirlog.simulation;
+
+import java.util.function.Function;
+
+/// The ways in which clients use a cluster. Readers are part of every run.
+@SuppressWarnings("ImmutableEnumChecker") // The factories have no state.
+enum Workload implements Ingredient {
+    PLAIN_WRITES(cluster -> cluster.producers.writers(false)),
+    IDEMPOTENT_WRITES(cluster -> cluster.producers.writers(true)),
+    GROUPS(cluster -> cluster.groups),
+    COMPACTION(SimCompaction::new),
+    TRANSACTIONS(cluster -> cluster.transactions),
+    ARCHIVE(cluster -> cluster.archive.orElseThrow());
+
+    final Function<ClusterSim, Activity> activity;
+
+    Workload(Function<ClusterSim, Activity> activity) {
+        this.activity = activity;
+    }
+}
