@@ -56,6 +56,7 @@ final class DirectoryMove {
     private final Path staging;
     private final LogCopy copy;
     private boolean synced;
+    private boolean refused;
     private boolean done;
 
     /// @param target the data directory
@@ -92,6 +93,11 @@ final class DirectoryMove {
         return copy.sizeBytes();
     }
 
+    /// Whether the replica kept its log at the last attempt to switch, as it does while it waits for its disk.
+    boolean wasRefused() {
+        return refused;
+    }
+
     boolean isDone() {
         return done;
     }
@@ -113,7 +119,8 @@ final class DirectoryMove {
             return bytes;
         }
         var _ = services.execution().await(askOwner(host, () -> host.handover().drain()), DRAIN_MILLIS_MAX);
-        if (askOwner(host, () -> services.logs().suspend(host, log))) {
+        refused = !askOwner(host, () -> services.logs().suspend(host, log));
+        if (!refused) {
             closeOriginal();
             finishCopy();
             switchOver();

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class DirectoryMover {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryMover.class);
     private static final long LOOK_MILLIS = 200;
+    private static final long REFUSED_PAUSE_MILLIS = 20;
     private static final int STEPS_PER_SECOND = 10;
     private static final int STEP_BYTES_MIN = 1024;
     private static final long CLOSE_MILLIS_MAX = 10_000;
@@ -146,7 +147,7 @@ final class DirectoryMover {
             end();
         }
         return Math.max(
-                0,
+                now.move().wasRefused() ? REFUSED_PAUSE_MILLIS : 0,
                 TimeUnit.SECONDS.toMillis(bytes) / rate - TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beginNanos));
     }
 

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Virtual time, chance, and the trace of one run: all that makes a seed give the same run again.
 final class SimWorld {
+    private static final int EVENTS_IN_MOMENT_MAX = 20_000;
+
     private record Event(long atMicros, int tieBreak, long number, Runnable action) implements Comparable<Event> {
         @Override
         public int compareTo(Event that) {
@@ -51,6 +53,7 @@ final class SimWorld {
     private final Map<String, Long> coverage = new HashMap<>();
     private long nowMicros;
     private long events;
+    private int eventsInMoment;
     private long scheduled;
     private long traceHash = 1;
     private @Nullable RuntimeException failure;
@@ -98,6 +101,10 @@ final class SimWorld {
             return false;
         }
         queue.remove();
+        eventsInMoment = next.atMicros() > nowMicros ? 0 : eventsInMoment + 1;
+        if (eventsInMoment > EVENTS_IN_MOMENT_MAX) {
+            throw new ClusterOracle.Violation("liveness: a task repeats without a pause, so time stands still");
+        }
         nowMicros = Math.max(nowMicros, next.atMicros());
         events++;
         next.action().run();
