@@ -330,8 +330,10 @@ public final class FaultyStorage implements Storage {
                 var failing = faults.mustFail(Operation.WRITE);
                 var count = failing ? faults.part(source.remaining()) : source.remaining();
                 var growth = Math.max(0, position + count - file.sizeBytes());
-                var fitting = (int) (count - growth + faults.takeRoom(growth));
-                file.write(nextChange++, position, source.slice(source.position(), fitting));
+                // The gap before a write beyond the end takes room too. A write of no bytes leaves the size as it is.
+                var fitting = (int) Math.max(0, count - growth + faults.takeRoom(growth));
+                var at = fitting == 0 ? Math.min(position, file.sizeBytes()) : position;
+                file.write(nextChange++, at, source.slice(source.position(), fitting));
                 source.position(source.position() + fitting);
                 if (failing) {
                     throw Faults.inputOutputError();

@@ -208,4 +208,17 @@ class FaultyStorageTest {
             assertFalse(disk.exists(folder));
         }
     }
+
+    @Test
+    void aWriteBeyondTheEndOfAFileOnAFullDiskWritesOnlyWhatFits() throws IOException {
+        write(storage, FILE, 0, "ab");
+        storage.faults().limitGrowth(1);
+        var failure = assertThrows(IOException.class, () -> write(storage, FILE, 4, "cd"));
+        assertEquals(Faults.noSpace().getMessage(), failure.getMessage());
+        assertEquals("ab", read(storage, FILE));
+
+        storage.faults().limitGrowth(3);
+        assertThrows(IOException.class, () -> write(storage, FILE, 4, "cd"));
+        assertEquals("ab\0\0c", read(storage, FILE));
+    }
 }
