@@ -1,11 +1,13 @@
 package io.weirlog.log;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// The directory of a log that damage keeps from being opened (L3). It can be repaired, and it supplies its sound
 /// batches to the repairs of other replicas. It serves no reader: its producers and transactions are unknown.
@@ -58,9 +60,14 @@ public final class DamagedLog implements AutoCloseable {
             return Optional.empty();
         }
         var bases = all.stream().filter(base -> base <= end).toList();
+        return Optional.of(viewOf(context, bases, start, end, epochs.get()));
+    }
+
+    private static LogView viewOf(LogContext context, List<Long> bases, long start, long end, EpochHistory epochs)
+            throws IOException {
         var segments = new Segment[bases.size()];
         for (var i = 0; i < segments.length; i++) {
-            var sizeBytes = storage.sizeBytes(context.segmentFile(bases.get(i), LogFileNames.LOG));
+            var sizeBytes = context.storage().sizeBytes(context.segmentFile(bases.get(i), LogFileNames.LOG));
             segments[i] = Segment.completed(
                     context,
                     bases.get(i),
@@ -68,15 +75,36 @@ public final class DamagedLog implements AutoCloseable {
                     i + 1 < segments.length ? bases.get(i + 1) : end);
         }
         var view = LogView.of(
-                segments,
-                end,
-                segments[segments.length - 1].completedBytes(),
-                epochs.get().from(new Offset(start)));
-        return Optional.of(view.startingAt(start, view.segmentIndexOf(start)));
+                segments, end, segments[segments.length - 1].completedBytes(), epochs.from(new Offset(start)));
+        return view.startingAt(start, view.segmentIndexOf(start));
     }
 
     public LogRepair repair() {
         return repair;
+    }
+
+    /// The bytes of the segments in its view.
+    public long sizeBytes() {
+        var view = state.view();
+        return IntStream.range(0, view.segmentCount())
+                .mapToLong(view::endPosition)
+                .sum();
+    }
+
+    /// Returns a request for another replica's copy of this log, from an offset to the end of its epoch.
+    ///
+    /// @return empty if this log supplies nothing from there on
+    public Optional<RepairRequest> requestFrom(Offset offset) throws IOException {
+        var view = state.view();
+        var from = new Offset(Math.max(offset.value(), view.logStartOffset()));
+        var epoch = view.epochs().epochAt(from).orElse(new LeaderEpoch(0));
+        var to = view.epochs().endOf(epoch, new Offset(Long.MAX_VALUE)).endOffset();
+        if (!from.isBefore(to)) {
+            return Optional.empty();
+        }
+        var request = new RepairRequest(new OffsetRange(from, to), epoch, false);
+        var hasEnded = from.value() >= view.logEndOffset() && repair.read(request, 1) instanceof RepairAnswer.Absent;
+        return hasEnded ? Optional.empty() : Optional.of(request);
     }
 
     /// Moves the start past damaged records that another replica has deleted, so that nobody has to supply them.
@@ -94,7 +122,7 @@ public final class DamagedLog implements AutoCloseable {
             OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value());
             EpochFile.write(
                     context.storage(), context.directory(), view.epochs().from(start));
-            reload();
+            reload(start.value());
         }
     }
 
@@ -103,9 +131,13 @@ public final class DamagedLog implements AutoCloseable {
         context.storage().syncDirectory(context.directory());
     }
 
-    private void reload() throws IOException {
+    /// Keeps the end and the epochs. Their files may have been damaged since, and no repair reaches beyond the end.
+    private void reload(long start) throws IOException {
         var before = state.view();
-        state.publish(load(context).orElseThrow(() -> new IOException(context.directory() + " has lost files")));
+        var bases = IntStream.range(0, before.segmentCount())
+                .mapToObj(i -> before.segment(i).baseOffset())
+                .toList();
+        state.publish(viewOf(context, bases, start, before.logEndOffset(), before.epochs()));
         leave(before);
     }
 
@@ -204,7 +236,7 @@ public final class DamagedLog implements AutoCloseable {
             state.checkOpen();
             SegmentSwap.moveFiles(context, List.of(old), new LogFileNames.SwapRange(old.baseOffset(), endOffset));
             DeletedSegment.unlinkLater(context, old.baseOffset(), 0);
-            reload();
+            reload(state.view().logStartOffset());
             return true;
         }
     }

@@ -16,6 +16,8 @@ final class LogFileNames {
     static final List<String> SEGMENT_SUFFIXES = List.of(LOG, OFFSET_INDEX, TIME_INDEX, TRANSACTION_INDEX);
     /// Of the producers of a log at the offset in its name, which need not be that of a segment.
     static final String SNAPSHOT = ".snapshot";
+    /// See [ScanMarker].
+    static final String SCAN = ".scan";
     static final String EPOCHS = "leader-epoch-checkpoint";
     static final String METADATA = "partition.metadata";
     static final String LOG_START = "log-start-offset";
@@ -46,7 +48,7 @@ final class LogFileNames {
     private static final int DIGITS = 20;
 
     private static final Pattern SEGMENT_FILE =
-            Pattern.compile("(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot)");
+            Pattern.compile("(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot|\\.scan)");
 
     private static final Pattern SWAP_FILE = Pattern.compile("(\\d{20})-(\\d{20})\\.swap");
 
@@ -122,6 +124,7 @@ final class LogFileNames {
                 || baseOffset(name, TIME_INDEX).isPresent()
                 || baseOffset(name, TRANSACTION_INDEX).isPresent()
                 || baseOffset(name, SNAPSHOT).isPresent()
+                || baseOffset(name, SCAN).isPresent()
                 || TEXT_FILES.contains(name)
                 || name.equals(SYNCED_OFFSET)
                 || name.equals(CLOSED_SEGMENTS);

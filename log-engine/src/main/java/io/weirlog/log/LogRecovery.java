@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 /// | nothing, or what a crash has left of making a log | an empty log is made ([NewLog]) |
 /// | the marker of a clean shutdown, and a log that ends where it says | nothing is scanned |
 /// | anything else | every batch from the segment of the synced offset on is checked, its indexes are made anew |
+/// | a [ScanMarker] too | the check begins at its segment |
 /// | damage at or above the synced offset | that is a torn end: cut, durably (L2, L5) |
 /// | a [WrongBit] there, if the [LogHints] ask for it | [LogOpenFailure.DamagedEnd]: nothing is cut |
 /// | damage below the synced or [hinted][LogHints] offset | [LogOpenFailure.CorruptMiddle]: nothing is cut (L3) |
@@ -25,6 +26,7 @@ final class LogRecovery {
     private final LogHints hints;
     private final List<String> foreignFiles = new ArrayList<>();
     private final List<Long> transactionIndexes = new ArrayList<>();
+    private final List<Long> scanMarkers = new ArrayList<>();
     private final TransactionChecksums checksums;
     private final List<Segment> opened = new ArrayList<>();
     private ProducerSnapshots snapshots;
@@ -89,10 +91,11 @@ final class LogRecovery {
         checkIdentity();
         checksums.load();
         var start = OffsetFile.LOG_START.read(storage, context.directory());
-        if (start.isEmpty()) {
-            return recover(bases, start);
-        }
-        return recover(withoutObsolete(bases, start.getAsLong()), start).startingAt(start.getAsLong());
+        var recovered = start.isEmpty()
+                ? recover(bases, start)
+                : recover(withoutObsolete(bases, start.getAsLong()), start).startingAt(start.getAsLong());
+        ScanMarker.delete(context, scanMarkers);
+        return recovered;
     }
 
     /// Closes the files and maps of all segments, if no log has taken them. A failed opening may be repeated for ever.
@@ -162,6 +165,7 @@ final class LogRecovery {
         for (var name : names) {
             LogFileNames.baseOffset(name, LogFileNames.LOG).ifPresent(bases::add);
             LogFileNames.baseOffset(name, LogFileNames.TRANSACTION_INDEX).ifPresent(transactionIndexes::add);
+            LogFileNames.baseOffset(name, LogFileNames.SCAN).ifPresent(scanMarkers::add);
         }
         snapshots = new ProducerSnapshots(context, names);
         for (var name : names) {
@@ -275,7 +279,9 @@ final class LogRecovery {
             throws IOException {
         var syncedEnd = syncedEnd(context, bases, marker);
         // Without the file of epochs every batch has to be asked for its own.
-        var first = knownEpochs.isEmpty() ? 0 : segmentOf(bases, syncedEnd);
+        var first = knownEpochs.isEmpty()
+                ? 0
+                : segmentOf(bases, scanMarkers.stream().reduce(syncedEnd, Math::min));
         var segments = segmentsBefore(bases, first);
         SegmentChain.check(segments, bases.get(first));
         var producers = producersAt(segments, bases.getFirst(), bases.get(first));
@@ -299,6 +305,13 @@ final class LogRecovery {
         }
         for (var segment : scanned.segments()) {
             segment.transactions(); // Takes the checksums of the index now, while it is as the scan wrote it.
+        }
+        if (!scanMarkers.isEmpty()) {
+            // No later scan rebuilds the indexes before the synced offset, so they must outlast the marker.
+            for (var segment : scanned.segments()) {
+                segment.sync();
+            }
+            storage.syncDirectory(context.directory());
         }
         segments.addAll(scanned.segments());
         var view = view(segments, scanned.endOffset(), scanned.activeBytes(), epochs);

@@ -157,6 +157,9 @@ final class UncleanStart {
         if (hints.prefix() != LogHints.Prefix.SYNCED) {
             syncSegments();
         }
+        if (first + 1 < bases.size()) {
+            ScanMarker.write(context, bases.get(first));
+        }
         try (var file = new SyncedOffsetFile(context.storage(), context.directory())) {
             file.write(hintedEnd);
         }
