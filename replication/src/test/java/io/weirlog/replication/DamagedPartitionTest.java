@@ -17,9 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +67,19 @@ class DamagedPartitionTest {
 
     @Test
     void aLogThatCouldNotBeReadIsOpenedAgain() throws Exception {
+        var _ = outageAfter(1);
+    }
+
+    /// The second pause lasts two seconds, and the longest one ten.
+    @Test
+    @Tag("long")
+    void aSecondReadErrorDoesNotCostTheLongestPause() throws Exception {
+        var outage = outageAfter(2);
+        assertTrue(outage.toSeconds() < 9, outage.toString());
+    }
+
+    /// Returns the time from the last failed opening until the replica leads.
+    private Duration outageAfter(int readErrors) throws Exception {
         var disk = new FailingStorage();
         var folder = segment.resolveSibling("other");
         try (var other = new LonePartition(folder, disk.storage())) {
@@ -75,9 +90,12 @@ class DamagedPartitionTest {
             other.host(CONFIG);
             assertInstanceOf(
                     PartitionView.Failed.class, other.partitions().view(ID).orElseThrow());
+            await(() -> disk.refused() >= readErrors);
+            var mendedNanos = System.nanoTime();
             disk.mend(folder.resolve("orders-0"));
             await(() -> other.partitions().view(ID).orElseThrow() instanceof PartitionView.Leading);
             assertEquals(2, other.leading().log().logEndOffset().value());
+            return Duration.ofNanos(System.nanoTime() - mendedNanos);
         }
     }
 

@@ -170,6 +170,7 @@ public final class FailingStorage {
 
     private void check(Path path) throws IOException {
         if (failing.stream().anyMatch(path::startsWith)) {
+            refused.incrementAndGet();
             throw new IOException("Input/output error");
         }
     }
@@ -189,7 +190,7 @@ public final class FailingStorage {
                 .isPresent();
     }
 
-    /// How many were not.
+    /// Returns the number of calls that met the limit of open files or a failing directory.
     int refused() {
         return refused.get();
     }

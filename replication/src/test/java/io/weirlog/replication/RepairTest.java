@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CorruptLogException;
@@ -26,10 +25,8 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,53 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replicas repair damaged segments from each other (L3).
-class RepairTest extends ThreeBrokers {
-    /// Three batches of two records in each segment.
-    private static final LogConfig CONFIG =
-            LogConfig.builder().segmentBytes(900).build();
-
-    private static final int END = 16;
-    private static final long OLD = 0;
-    private static final long ACTIVE = 12;
-
-    private int batchBytes;
-
-    private void write() throws Exception {
-        write(CONFIG);
-    }
-
-    private void write(LogConfig config) throws Exception {
-        lagMax = Duration.ofSeconds(30);
-        start(config, 1);
-        for (var i = 0; i < END / 2; i++) {
-            appended(ONE);
-        }
-        awaitSameLogs(ALL, END);
-        batchBytes = segment(ONE).length / 3;
-    }
-
-    private Path file(BrokerId broker, long baseOffset) {
-        return folder.resolve(broker + "/orders-0/%020d.log".formatted(baseOffset));
-    }
-
-    private void flip(BrokerId broker, long baseOffset, int batch, int at) throws IOException {
-        try (var file = new RandomAccessFile(file(broker, baseOffset).toFile(), "rw")) {
-            file.seek((long) batch * batchBytes + at);
-            var flipped = file.read() ^ 1;
-            file.seek((long) batch * batchBytes + at);
-            file.write(flipped);
-        }
-    }
-
-    private void report(BrokerId broker, long offset) {
-        broker(broker).repairs().damaged(ID, OffsetRange.at(new Offset(offset)));
-    }
-
-    private void awaitRepaired(BrokerId broker, int segments) {
-        await(() -> broker(broker).replicationStats().repairedSegments() == segments
-                && broker(broker).repairs().damage(ID).isEmpty());
-    }
-
+class RepairTest extends DamagedReplicas {
     private ReadResult read(long offset) throws IOException {
         var leading = (PartitionView.Leading) broker(ONE).view(ID).orElseThrow();
         var result = leading.log().read(new Offset(offset), 1 << 20, leading.highWatermark());
@@ -135,12 +86,6 @@ class RepairTest extends ThreeBrokers {
 
         awaitSameLogs(ALL, END);
         assertArrayEquals(old, segment(THREE));
-    }
-
-    private void stop(BrokerId broker) {
-        reachable.remove(broker);
-        broker(broker).close();
-        ALL.forEach(other -> transport(other).cut(broker));
     }
 
     @Test

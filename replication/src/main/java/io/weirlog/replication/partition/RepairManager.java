@@ -11,6 +11,7 @@ import io.weirlog.replication.core.RepairPace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 ///          another replica has deleted it                     deleted here too, if this is the last complete one
 ///          the archive has it                                 deleted here, once it has left or is the last complete
 ///          the leader declines                                replaced by an empty log, once it has left
+///          eight rounds failed although nothing is lost       the same, after a LeaderCopyCheck
 ///          other damage is left                               another round after a pause
 /// ```
 ///
@@ -43,6 +45,7 @@ public final class RepairManager {
     private static final int ANSWER_BYTES = 1 << 20;
     private static final int SUSPECTS_MAX = 64;
     private static final long FRUITLESS_MILLIS = 60_000;
+    private static final int STALLED_ROUNDS_MIN = 8;
 
     private final PartitionContext host;
     private final HostServices services;
@@ -53,11 +56,15 @@ public final class RepairManager {
     /// Guarded by itself, because any thread reports.
     private final List<OffsetRange> suspects = new ArrayList<>();
 
+    /// The known damage of a log that was closed. It is verified again after the opening, which it must not delay.
+    private final List<OffsetRange> formerMarks = new ArrayList<>();
+
     private volatile @Nullable LogRepair log;
     private volatile ReplicaDamage lastRound = ReplicaDamage.NONE;
     private @Nullable Closed closed;
     private boolean closedIsRepaired;
     private List<OffsetRange> consent = List.of();
+    private int stalledRounds;
     private boolean isRunning;
     private boolean isWanted;
     private long fruitlessMillis = Long.MIN_VALUE / 2;
@@ -142,6 +149,11 @@ public final class RepairManager {
 
     /// Takes the reports of a log that has been opened.
     void watch(LogRepair opened) {
+        formerMarks.addAll(marks());
+        if (closed == null) {
+            formerMarks.forEach(mark -> opened.segmentsOf(mark).ifPresent(this::suspect));
+            formerMarks.clear();
+        }
         log = opened;
         lastRound = ReplicaDamage.NONE;
         consent = List.of();
@@ -159,6 +171,7 @@ public final class RepairManager {
         }
         closed = damaged;
         closedIsRepaired = false;
+        stalledRounds = 0;
         diskFailures.stopUntilRepaired();
         suspect(suspect);
         watch(damaged.log().repair());
@@ -302,6 +315,7 @@ public final class RepairManager {
         var hasLeft = diskFailures.hasLeft();
         var isLastComplete = !host.assignment().hasCompleteBesides(services.self());
         var refusal = result.leaderRefusal();
+        stalledRounds = hasLeft && result.repaired() == 0 && result.lost().isEmpty() ? stalledRounds + 1 : 0;
         if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > FRUITLESS_MILLIS)) {
             // The opening may cut an unsynced end.
             if (hasLeft || isLastComplete) {
@@ -322,7 +336,33 @@ public final class RepairManager {
             }
         } else if (isLastComplete && result.unanswered().isEmpty()) {
             result.deletedEnd().ifPresent(end -> deleteBefore(damaged, end));
+        } else if (stalledRounds >= STALLED_ROUNDS_MIN && Integer.bitCount(stalledRounds) == 1) {
+            // The check may read the whole log, so the distance between two checks doubles.
+            replaceIfLeaderHasCopy(damaged);
         }
+    }
+
+    private void replaceIfLeaderHasCopy(Closed damaged) {
+        var asked = host.assignment();
+        var leader = asked.leader().filter(broker -> !broker.equals(services.self()));
+        var files = damaged.log();
+        // The damaged directory stays beside the new one.
+        if (leader.isEmpty() || !services.room().mayWrite(files.repair().directory(), files.sizeBytes())) {
+            return;
+        }
+        Consumer<Boolean> checked = hasCopy -> {
+            isRunning = false;
+            var isSameLeader = asked.leaderEpoch().equals(host.assignment().leaderEpoch());
+            if (hasCopy && isSameLeader && damaged.equals(closed) && diskFailures.hasLeft()) {
+                resume(damaged, damaged.replace());
+            }
+        };
+        var committed = services.watermarks()
+                .ofFormerLife(asked.id(), files.repair().directory())
+                .filter(published.highWatermark()::isBefore)
+                .orElse(published.highWatermark());
+        isRunning = true;
+        new LeaderCopyCheck(host, services, files, leader.get(), committed, checked).checkFrom(Offset.ZERO);
     }
 
     private void cut(Closed damaged, Offset end) {

@@ -1,0 +1,84 @@
+package io.weirlog.replication;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.log.RepairAnswer;
+import io.weirlog.replication.execution.ReplicationClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The repair of broker 3 makes no progress (L3).
+@Tag("long")
+class StalledRepairTest extends DamagedReplicas {
+    private final SteppedClock clock = new SteppedClock();
+
+    @Override
+    ReplicationClock clock(BrokerId broker) {
+        return broker.equals(THREE) ? clock : ReplicationClock.SYSTEM;
+    }
+
+    private void awaitWithoutPauses(BooleanSupplier condition) {
+        await(() -> {
+            clock.step(Duration.ofSeconds(15));
+            return condition.getAsBoolean();
+        });
+    }
+
+    /// Broker 3 cannot open its log, and cannot store the batches that it fetches for the repair.
+    private void restartBeyondRepair() throws IOException {
+        stop(THREE);
+        Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
+        flip(THREE, ACTIVE, 0, batchBytes - 5);
+        disk.fail(file(THREE, ACTIVE).resolveSibling("partition.metadata.cleaned"));
+        start(THREE);
+        controller().restartWith(List.of(ONE, TWO));
+    }
+
+    private boolean isReplaced() {
+        return Files.exists(folder.resolve(THREE + "/orders-0.stray"));
+    }
+
+    @Test
+    void aClosedLogIsReplacedOnceItsLeaderHasItsLastGoodCopy() throws Exception {
+        write();
+        var old = segment(ONE);
+        flip(ONE, OLD, 1, batchBytes - 5);
+        flip(TWO, OLD, 1, batchBytes - 5);
+        restartBeyondRepair();
+
+        awaitWithoutPauses(() -> broker(ONE).replicationStats().repairedSegments() == 1);
+        assertFalse(isReplaced());
+        awaitWithoutPauses(this::isReplaced);
+
+        awaitRepaired(TWO, 1);
+        awaitSameLogs(ALL, END);
+        assertArrayEquals(old, segment(THREE));
+    }
+
+    @Test
+    void aLogThatIsReopenedKeepsItsKnownDamage() throws Exception {
+        write();
+        var answering = transport(THREE).repairs;
+        transport(THREE).repairs = (_, _) -> new RepairAnswer.Unavailable();
+        flip(THREE, OLD, 1, batchBytes - 5);
+        report(THREE, OLD);
+        await(() -> !broker(THREE).repairs().damage(ID).lost().isEmpty());
+        disk.fill(folder.resolve(THREE.toString()));
+        appended(ONE);
+        disk.makeRoom(folder.resolve(THREE.toString()));
+        await(() -> highWatermark(THREE) == END + 2);
+
+        transport(THREE).repairs = answering;
+
+        awaitRepaired(THREE, 1);
+        awaitSameLogs(ALL, END + 2);
+    }
+}
