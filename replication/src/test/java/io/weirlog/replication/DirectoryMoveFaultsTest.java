@@ -27,13 +27,17 @@ import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.ForwardingStorage;
 import io.weirlog.replication.directory.Placement;
+import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.execution.ThreadedExecution;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,6 +77,10 @@ class DirectoryMoveFaultsTest {
     }
 
     private static ReplicaManager start(Storage disk, int epoch) throws Exception {
+        return start(disk, epoch, ThreadedExecution.SEPARATE);
+    }
+
+    private static ReplicaManager start(Storage disk, int epoch, Execution execution) throws Exception {
         var never = Duration.ofHours(1);
         var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(A), DataDirectory.of(B)),
@@ -89,7 +97,7 @@ class DirectoryMoveFaultsTest {
                 DiskSpace.UNKNOWN);
         var self = LonePartition.SELF;
         var broker = new ReplicaManager(
-                self, disk, config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE);
+                self, disk, config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE, execution);
         broker.assignments().assign(LonePartition.assignment(ID, List.of(self), Optional.of(self), epoch, CONFIG));
         assertTrue(broker.assignments().awaitOpen(List.of(ID), 20_000));
         return broker;
@@ -273,5 +281,49 @@ class DirectoryMoveFaultsTest {
 
         assertInstanceOf(Placement.Offline.class, directories.place("orders-0", false, Optional.empty()));
         assertTrue(disk.exists(A.resolve("moved/orders-0")));
+    }
+
+    @Test
+    void aMovePausesWhileItsLogWaitsForTheDisk() throws Exception {
+        var slow = new AtomicBoolean();
+        var waiting = new ConcurrentLinkedQueue<Runnable>();
+        var pauses = new ConcurrentLinkedQueue<Long>();
+        var execution = proxy(Execution.class, (_, method, arguments) -> switch (method.invoke(
+                ThreadedExecution.SEPARATE, arguments)) {
+            case Execution.Pool pool
+            when arguments[0] == Execution.Job.DISK_WAIT ->
+                proxy(
+                        Execution.Pool.class,
+                        (_, call, task) -> slow.get() && call.getName().startsWith("execute")
+                                ? waiting.add(() -> pool.execute((Runnable) task[0]))
+                                : call.invoke(pool, task));
+            case Execution.Timer mover
+            when slow.get() ->
+                proxy(Execution.Timer.class, (_, call, step) -> {
+                    if (call.getName().equals("schedule")) {
+                        pauses.add((Long) step[1]);
+                    }
+                    return call.invoke(mover, step);
+                });
+            case Object other -> other;
+        });
+        try (var broker = start(newDisk(), 1, execution)) {
+            assertTrue(append(broker));
+            slow.set(true);
+            var self = LonePartition.SELF;
+            broker.assignments().assign(LonePartition.assignment(ID, List.of(self), Optional.of(self), 2, CONFIG));
+            await(() -> !waiting.isEmpty());
+            broker.moves().request(ID, B);
+            await(() -> pauses.size() >= 6);
+            slow.set(false);
+            waiting.forEach(Runnable::run);
+
+            assertTrue(pauses.stream().limit(6).skip(3).allMatch(millis -> millis > 0));
+            await(() -> broker.moves().request(ID, B) == DirectoryMoves.Outcome.DONE && append(broker));
+        }
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

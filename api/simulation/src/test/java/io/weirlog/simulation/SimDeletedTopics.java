@@ -50,6 +50,7 @@ final class SimDeletedTopics implements Activity {
             configs.putAll(cluster.archive.get().plan.configs());
             configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
         }
+        configs.put(TopicConfigs.SEGMENT_INDEX_BYTES, "64");
         configs.put(TopicConfigs.DURABILITY, cluster.plan.durability().configValue());
         configs.put(TopicConfigs.RETENTION_MS, "-1");
         configs.put(TopicConfigs.RETENTION_BYTES, "-1");
@@ -80,7 +81,7 @@ final class SimDeletedTopics implements Activity {
             if (!cluster.isCalm() && random.nextInt(3) == 0) {
                 create();
             }
-        } else if (cluster.isCalm() || random.nextInt(16) == 0) {
+        } else if (cluster.isCalm() || random.nextInt(10) == 0) {
             cluster.metadata.propose(new MetadataCommand.DeleteTopic(cluster.metadata.newRequest(), name), _ -> {});
         } else {
             topic.get()

@@ -112,7 +112,7 @@ final class SimFaults implements Activity {
                 node.disk().faults().failNth(random.nextBoolean() ? SYNC : WRITE, 1 + random.nextInt(10));
             case CLEAN_RESTART -> node.stopCleanly();
             case FULL_DISK -> {
-                node.fillDisk(random.nextInt(3_000));
+                node.fillDisk(random.nextInt(random.nextBoolean() ? 100 : 3_000));
                 world.after(micros, node::freeDisk);
             }
             case LOST_PROPOSALS -> {

@@ -33,9 +33,11 @@ final class SimLastFault {
     void endAllAndMissSome(Fault fault) {
         var random = world.random(fault.name());
         var nodes = cluster.nodes();
-        // A broker's disks may hold the only good copy of a batch.
+        // A broker may still be starting, or may hold the only good copy of a batch.
         var soundness = new SoundnessCheck(cluster);
-        runUntil(() -> soundness.unrest().isEmpty());
+        runUntil(() -> nodes.stream()
+                        .allMatch(node -> node.life().filter(SimLife::isOpen).isPresent())
+                && soundness.unrest().isEmpty());
         var missing = new ArrayList<>(nodes);
         Collections.shuffle(missing, random);
         missing.subList(random.nextInt(3) > 0 ? 1 : 1 + random.nextInt(nodes.size() - 1), nodes.size())
@@ -84,7 +86,7 @@ final class SimLastFault {
             node.stayAway(false);
             node.start();
         });
-        cluster.runFor(2_000_000);
+        cluster.runFor(plan.scaled(2_000_000));
     }
 
     /// A command that puts a broker into service may reach the log after the broker's death, and elect it. No

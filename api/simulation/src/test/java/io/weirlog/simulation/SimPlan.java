@@ -84,10 +84,11 @@ record SimPlan(
     private static int percent(Ingredient ingredient, int faultPercent) {
         return switch (ingredient) {
             case Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES -> 70;
-            case Operation.TOPIC_RESTORES, Fault.UNCLEAN_ELECTION -> 45;
+            case Operation.TOPIC_RESTORES -> 60;
+            case Fault.UNCLEAN_ELECTION, Fault.BATCH_BITS, Fault.FULL_DISK -> 35;
             case Workload _ -> 33;
             case Operation _ -> 25;
-            case Fault fault when Fault.OF_STORE.contains(fault) -> 45;
+            case Fault fault when Fault.OF_STORE.contains(fault) -> 60;
             case Fault fault when Fault.LAST.contains(fault) -> 8;
             case Fault _ -> faultPercent;
         };
