@@ -41,9 +41,12 @@ final class SimRest {
         world.after(plan.scaled(5_000_000), this::restartWhereDisksFailed);
     }
 
-    /// Only a failed write, or a loss in the last complete replica, needs an operator. Brokers repair all else.
+    /// An operator is needed after a failed write, a journal's replay on a full disk, or a loss in the last complete
+    /// replica. Brokers repair all else.
     private boolean needsOperator(SimNode node) {
         return (cluster.plan.has(Fault.FAILING_DISK) && hasFailedDisk(node))
+                || failures(node)
+                        .anyMatch(why -> why.contains("journal cannot be replayed") && why.contains("No space"))
                 || cluster.losses.needsRemedy(node)
                 || cluster.damage.needsRemedy(node);
     }
