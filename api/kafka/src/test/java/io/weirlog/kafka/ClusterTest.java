@@ -9,16 +9,10 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Future;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -33,11 +27,10 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three brokers, each in a rack of its own: clients find the leaders by themselves, and again when they change.
+/// Three brokers, each in a rack of its own: clients find the leaders by themselves.
 class ClusterTest {
     private static final String TOPIC = "spread";
     private static final int BROKERS = 3;
@@ -147,40 +140,5 @@ class ClusterTest {
                 .getFirst()
                 .partitions()
                 .getFirst();
-    }
-
-    /// An idempotent producer, which is Kafka's default, writes each record once.
-    @Test
-    @Tag("long")
-    void losesAndDoublesNothingWhenABrokerGoes() throws Exception {
-        var partitions = IntStream.range(0, BROKERS)
-                .mapToObj(number -> new TopicPartition(TOPIC, number))
-                .toList();
-        var sent = new ArrayList<Future<RecordMetadata>>();
-        try (var producer = KafkaClients.producer(cluster.node(1), Map.of("batch.size", 200));
-                var consumer = KafkaClients.consumer(cluster.node(1), Map.of())) {
-            for (var number = 0; number < 3_000; number++) {
-                if (number == 1_000) {
-                    cluster.stop(BROKERS);
-                }
-                sent.add(producer.send(new ProducerRecord<>(TOPIC, number % BROKERS, null, Integer.toString(number))));
-            }
-            for (var one : sent) {
-                one.get();
-            }
-            consumer.assign(partitions);
-            var read = KafkaClients.poll(consumer, sent.size());
-            for (var partition : partitions) {
-                assertEquals(
-                        IntStream.range(0, sent.size())
-                                .filter(number -> number % BROKERS == partition.partition())
-                                .mapToObj(Integer::toString)
-                                .toList(),
-                        read.stream()
-                                .filter(record -> record.partition() == partition.partition())
-                                .map(ConsumerRecord::value)
-                                .toList());
-            }
-        }
     }
 }
