@@ -44,6 +44,24 @@ class GateTest extends StandIns {
         assertEquals(1, Collections.frequency(begun(), "LastTest"));
     }
 
+    /// The runner's stand-in notes the time that each call was given, and pretends that the first two came too late.
+    @Test
+    void theRotationHasHalfOfTheTimeAndASlowMachineGoesOnUntilTheMinimum() throws Exception {
+        for (var name : List.of("ATest", "BTest", "CTest")) {
+            checkout.testClass("log", name, "long");
+        }
+        checkout.run("mv .ci/long .ci/real").success();
+        checkout.program(".ci/long", """
+            echo $((($2 - $(date +%s)) / 60)) >>minutes
+            [ "$(wc -l <minutes)" -gt 2 ] || set -- "$1" 0
+            exec .ci/real "$@"
+            """);
+        assertEnds(0, ".ci/run", "8 of 10 classes passed");
+        var minutes = checkout.lines("minutes");
+        assertEquals(24, Double.parseDouble(minutes.get(0)), 2);
+        assertEquals(48, Double.parseDouble(minutes.get(1)), 2);
+    }
+
     @Test
     void tooFewClassesFailItAndSkippedOnesDoNotCount() throws Exception {
         checkout.testClass("log", "SkippedTest", "long");
