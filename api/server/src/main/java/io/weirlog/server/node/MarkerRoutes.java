@@ -1,35 +1,48 @@
 package io.weirlog.server.node;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.append.MarkerAppendResult;
-import io.weirlog.server.group.OffsetsTopic;
-import io.weirlog.server.grpc.group.GroupServices;
+import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.queue.QueueTransactions;
-import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.transaction.LocalMarkers;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Brings a transaction's marker to the coordinator of its partition, or else to the partition's log.
-record MarkerRoutes(TopicLookup topics, ReplicaManager partitions, GroupServices groups, QueueTransactions queues)
-        implements LocalMarkers.Log {
+///
+/// Coordinators use transactions themselves, so they are built later and add their routes then. No marker arrives
+/// before all parts of the broker are built.
+final class MarkerRoutes implements LocalMarkers.Log {
+    private final TopicLookup topics;
+    private final ReplicaManager partitions;
+    private final List<Route> routes = new CopyOnWriteArrayList<>();
+
+    private record Route(CoordinatorTopic topic, LocalMarkers.Log coordinators) {}
+
+    MarkerRoutes(TopicLookup topics, ReplicaManager partitions) {
+        this.topics = topics;
+        this.partitions = partitions;
+    }
+
+    void add(CoordinatorTopic topic, LocalMarkers.Log coordinators) {
+        routes.add(new Route(topic, coordinators));
+    }
+
     @Override
     public CompletableFuture<MarkerAppendResult> appendMarker(
             TopicPartition id, TransactionMarker marker, boolean epochRises, long deadlineNanos) {
         var image = topics.image();
-        if (isOf(OffsetsTopic.in(image), id)) {
-            return groups.endOffsets(id.partition(), marker, epochRises, deadlineNanos);
+        for (var route : routes) {
+            if (route.topic()
+                    .in(image)
+                    .filter(topic -> topic.id().equals(id.topicId()))
+                    .isPresent()) {
+                return route.coordinators().appendMarker(id, marker, epochRises, deadlineNanos);
+            }
         }
-        return isOf(QueuesTopic.TOPIC.in(image), id)
-                ? queues.end(id, marker)
-                : partitions.appendMarker(id, marker, epochRises, deadlineNanos);
-    }
-
-    private static boolean isOf(Optional<TopicImage> topic, TopicPartition id) {
-        return topic.isPresent() && topic.get().id().equals(id.topicId());
+        return partitions.appendMarker(id, marker, epochRises, deadlineNanos);
     }
 }

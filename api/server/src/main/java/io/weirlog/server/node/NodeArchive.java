@@ -3,8 +3,6 @@ package io.weirlog.server.node;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.log.cache.ArchiveCache;
-import io.weirlog.log.cache.CacheConfig;
-import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.log.store.StoreLocation;
@@ -15,7 +13,6 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
 import io.weirlog.server.archive.ArchiveLag;
 import io.weirlog.server.archive.ArchiveUploader;
-import io.weirlog.server.archive.UploadConfig;
 import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.store.ClusterMarker;
@@ -31,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +41,9 @@ final class NodeArchive implements AutoCloseable {
     private static final long STOP_MILLIS_MAX = 1000;
     private static final long PROBE_TICK_MILLIS = 500;
     private static final long CLAIM_SECONDS_MAX = 10;
-    /// Small objects make thousands of blocks, which must not take the descriptors that [OpenFileLimit] leaves spare.
-    private static final int CACHE_FILES_OPEN_MAX = 256;
 
     private final ArchiveConfig config;
+    private final BrokerDevices.Archive devices;
     private final MeteredStore metered;
     private final ClusterMarker marker;
     private final ObjectStore store;
@@ -54,18 +51,25 @@ final class NodeArchive implements AutoCloseable {
     private final List<ExecutorService> threads = new ArrayList<>();
     private final ScheduledExecutorService timer;
     private final Executor uploads;
+    /// Runs the requests for which readers wait, so that uploads never delay them.
     private final Executor downloads;
     private volatile Optional<ArchiveUploader> uploader = Optional.empty();
 
-    NodeArchive(ArchiveConfig config, String clusterId, NodeMetadata metadata, MeterRegistry registry)
+    NodeArchive(
+            ArchiveConfig config,
+            String clusterId,
+            BrokerMetadata metadata,
+            BrokerDevices machine,
+            MeterRegistry registry)
             throws NodeStartException {
         this.config = config;
         try {
-            metered = new MeteredStore(config.location().open(), registry, InstantSource.system());
+            devices = machine.openArchive(config);
         } catch (StoreException e) {
             throw new NodeStartException(
                     "cannot use archive.url " + config.location().url() + ": " + e.getMessage(), e);
         }
+        metered = new MeteredStore(devices.store(), registry, InstantSource.system());
         marker = new ClusterMarker(
                 metered, clusterId, metadata.feed()::image, metadata.client(), InstantSource.system());
         store = new GuardedStore(metered, marker, config.location() instanceof StoreLocation.Folder);
@@ -114,25 +118,16 @@ final class NodeArchive implements AutoCloseable {
         return store;
     }
 
-    /// Runs tasks that do not block.
-    ScheduledExecutorService timer() {
-        return timer;
-    }
-
-    Executor uploads() {
-        return uploads;
-    }
-
-    /// Runs the requests for which readers wait, so that uploads never delay them.
-    Executor downloads() {
-        return downloads;
-    }
-
     /// Begins to upload the partitions that this broker leads.
-    void startUploads(NodeMetadata metadata, ReplicaManager partitions, ReplicationClock clock) {
-        var settings = UploadConfig.of(config);
+    void startUploads(BrokerMetadata metadata, ReplicaManager partitions, ReplicationClock clock) {
+        var settings = devices.uploads();
         var ports = new ArchiveUploader.Ports(
-                store, metadata.client(), metadata.feed()::image, partitions::view, clock, new Random());
+                store,
+                metadata.client(),
+                metadata.feed()::image,
+                partitions::view,
+                clock,
+                new Random(ThreadLocalRandom.current().nextLong()));
         var started = new ArchiveUploader(settings, ports, timer, uploads);
         uploader = Optional.of(started);
         var _ = timer.scheduleWithFixedDelay(() -> tick(started), 0, settings.tickMillis(), TimeUnit.MILLISECONDS);
@@ -155,13 +150,12 @@ final class NodeArchive implements AutoCloseable {
         return uploader.map(ArchiveUploader::lags).orElse(List.of());
     }
 
-    /// The cache has a storage of its own, so that its failures fail no data directory (A7).
     ArchiveCache openCache(MeterRegistry registry) {
         var cache = new ArchiveCache(
                 store,
-                new FileStorage(CACHE_FILES_OPEN_MAX),
+                devices.cacheDisk(),
                 config.cacheDir(),
-                CacheConfig.of(config.cacheBytes()),
+                devices.cache(),
                 new ArchiveCache.Scheduling(downloads, timer, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
         Gauge.builder("weirlog.archive.cache.bytes", cache::sizeBytes)
                 .description("The disk space of cached archived records")

@@ -1,7 +1,6 @@
 package io.weirlog.server.node;
 
 import io.grpc.Channel;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
@@ -20,11 +19,8 @@ import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.metrics.ReplicationMeters;
 import io.weirlog.server.node.directory.CleanShutdownFile;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
-import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.server.relay.CallerHeader;
 import io.weirlog.server.replication.ReplicationApi;
-import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.status.NodeApi;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,11 +62,12 @@ final class NodeBroker implements AutoCloseable {
     private final NodeMetadata metadata;
     private final Path cleanStop;
     private final ResourceStack resources = new ResourceStack();
-    private final BrokerStorage storage;
+    private final SystemDevices devices;
     private final ReplicaManager partitions;
     private final ReplicationApi replication;
     private final BrokerMetadataPublisher broker;
     private final BrokerServices services;
+    private final ClientPorts ports;
     private final UUID incarnation = UUID.randomUUID();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
@@ -99,9 +96,13 @@ final class NodeBroker implements AutoCloseable {
         this.metadata = metadata;
         this.cleanStop = cleanStop;
         var registry = meters.registry();
-        this.storage = resources.opened(new BrokerStorage(config, identity, metadata, registry));
+        this.devices = resources.opened(new SystemDevices(config, identity, metadata));
         try {
-            this.partitions = storage.partitions();
+            this.services = resources.opened(new BrokerServices(
+                    identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node)));
+            var context = services.context;
+            this.partitions = context.partitions;
+            this.broker = context.publisher;
             resources.opened(new BrokerMeters(registry, partitions));
             var replicationMeters = resources.opened(
                     new ReplicationMeters(registry, partitions, config.logs().metricsPerPartition()));
@@ -112,17 +113,14 @@ final class NodeBroker implements AutoCloseable {
                     id -> metadata.feed().image().broker(id).isPresent(),
                     partitions.followers(),
                     partitions.replicationStats(),
-                    storage.streamThreads());
-            var settings = new TopicSettings(config.logs().producerExpiration());
-            this.broker = new BrokerMetadataPublisher(config.nodeId(), partitions, settings);
-            this.services = resources.opened(new BrokerServices(
-                    config,
-                    identity,
-                    metadata,
-                    storage,
-                    broker,
-                    settings,
-                    new BrokerServices.Dependencies(executor, registry, access, node, protocols)));
+                    devices.streamThreads());
+            this.ports = resources.opened(new ClientPorts(
+                    metadata.liveConfig(),
+                    protocols,
+                    services.forClients(),
+                    services.limits(),
+                    new ClientPorts.Dependencies(
+                            executor, context.relay.timers(), registry, context.monitor, metadata.tls())));
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();
             throw e;
@@ -146,12 +144,8 @@ final class NodeBroker implements AutoCloseable {
 
     /// What other nodes ask of this one as a broker.
     List<ServerServiceDefinition> internalServices() {
-        var offered = new ArrayList<ServerServiceDefinition>();
-        offered.addAll(services.forNodes());
-        offered.add(replication.definition(storage.buffers()));
-        services.relayed()
-                .forEach(service -> offered.add(
-                        ServerInterceptors.intercept(service, CallerHeader.gate(identity), RequestOrigin.reading())));
+        var offered = new ArrayList<>(services.forNodes());
+        offered.add(replication.definition(devices.buffers()));
         return offered;
     }
 
@@ -163,11 +157,7 @@ final class NodeBroker implements AutoCloseable {
             new QuorumIdentityCheck(config, metadata.feed(), stopping).await();
             // Before any partition is opened: a new life of the broker gives its partitions new leader epochs.
             var registered = registration(internal).register(cleanStop);
-            storage.registered(registered.epoch());
-            services.registered(registered.epoch());
-            resources.opened(metadata.feed().subscribe(broker));
-            services.followers()
-                    .forEach(follower -> resources.opened(metadata.feed().subscribe(follower)));
+            services.registered(registered.epoch(), resources);
             awaitOpen(registered.index());
             partitions.recovered();
             OpenFileLimit.ofThisProcess()
@@ -199,10 +189,8 @@ final class NodeBroker implements AutoCloseable {
             if (failure.isDone()) {
                 throw new NodeStartException("the broker failed before it served clients: " + failure.join());
             }
-            if (storage.archive().isPresent()) {
-                storage.archive().get().watchMarker(metadata.feed().image());
-            }
-            services.ports().serve();
+            services.inService();
+            ports.serve();
             catchUp = new CatchUp(System.nanoTime());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -223,7 +211,7 @@ final class NodeBroker implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("weirlog-bar").factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
         resources.opened((AutoCloseable) thread::shutdown);
-        var late = new LateDisks(broker, partitions, storage.watches(), DiskWatchdog::nowMillis, thread);
+        var late = new LateDisks(broker, partitions, devices.watches(), DiskWatchdog::nowMillis, thread);
         resources.opened(metadata.disks().afterEachLook(late::tick));
         lateDisks = late;
         return late;
@@ -259,7 +247,7 @@ final class NodeBroker implements AutoCloseable {
     }
 
     private BrokerRegistration registration(Endpoint internal) {
-        var endpoints = new HashMap<>(services.ports().endpoints());
+        var endpoints = new HashMap<>(ports.endpoints());
         endpoints.put(ListenerNames.INTERNAL, internal);
         return new BrokerRegistration(
                 config,
@@ -267,8 +255,8 @@ final class NodeBroker implements AutoCloseable {
                 () -> metadata.feed().image().index(),
                 incarnation,
                 endpoints,
-                storage.directoryIds(),
-                storage.generations(),
+                devices.ids(),
+                services.context.storage.generations(),
                 BootId.read().map(partitions.disks()::pageCacheId),
                 stopping);
     }
@@ -313,19 +301,19 @@ final class NodeBroker implements AutoCloseable {
 
     /// To the services for clients, from this process.
     Channel localClients() {
-        return services.ports().local();
+        return ports.local();
     }
 
     int clientPort() {
-        return services.ports().port();
+        return ports.port();
     }
 
     String clientAddress() {
-        return new Endpoint(Node.advertisedHost(config), services.ports().port()).toString();
+        return new Endpoint(Node.advertisedHost(config), ports.port()).toString();
     }
 
     Optional<Endpoint> endpoint(String listener) {
-        return Optional.ofNullable(services.ports().endpoints().get(listener));
+        return Optional.ofNullable(ports.endpoints().get(listener));
     }
 
     CompletableFuture<Throwable> failure() {
@@ -345,7 +333,7 @@ final class NodeBroker implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
-        services.ports().drain(config.shutdownGrace());
+        ports.drain(config.shutdownGrace());
     }
 
     @Override

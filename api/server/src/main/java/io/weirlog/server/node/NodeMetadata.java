@@ -17,7 +17,6 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
-import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
@@ -63,7 +62,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A node's way to the metadata: as a voter of the quorum, or through those who are.
-final class NodeMetadata implements AutoCloseable {
+final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMetadata.class);
     private static final Duration READY_MAX = Duration.ofSeconds(60);
     private static final Duration READY_REPORT_INTERVAL = Duration.ofSeconds(10);
@@ -192,12 +191,13 @@ final class NodeMetadata implements AutoCloseable {
         return addresses;
     }
 
-    LiveConfig liveConfig() {
+    @Override
+    public LiveConfig liveConfig() {
         return liveConfig;
     }
 
-    /// Returns this node's view of the settings.
-    LocalSettings settings() {
+    @Override
+    public LocalSettings settings() {
         return new LocalSettings(
                 identity,
                 liveConfig,
@@ -325,8 +325,8 @@ final class NodeMetadata implements AutoCloseable {
         }
     }
 
-    /// The administration of the controllers, for clients.
-    QuorumApi quorumService() {
+    @Override
+    public QuorumApi quorumService() {
         return new QuorumApi(config.nodeId(), quorum, feed::image, requests, this::activeElsewhere);
     }
 
@@ -347,11 +347,13 @@ final class NodeMetadata implements AutoCloseable {
         return disks;
     }
 
-    NodeTls tls() {
+    @Override
+    public NodeTls tls() {
         return tls;
     }
 
-    NodeConnections connections() {
+    @Override
+    public NodeConnections connections() {
         return connections;
     }
 
@@ -361,31 +363,28 @@ final class NodeMetadata implements AutoCloseable {
         listening = true;
     }
 
-    Controllers controllers() {
+    @Override
+    public Controllers controllers() {
         return controllers;
     }
 
-    MetadataFeed feed() {
+    @Override
+    public MetadataFeed feed() {
         return feed;
     }
 
-    /// Where other nodes reach that broker.
-    Optional<Endpoint> internalAddress(BrokerId id) {
-        return feed.image().broker(id).map(found -> found.endpoints().get(ListenerNames.INTERNAL));
-    }
-
-    /// Completes once this node's metadata include all that anybody was told of before the call.
-    CompletableFuture<Void> caughtUp() {
+    @Override
+    public CompletableFuture<Void> caughtUp() {
         return newest.reached();
     }
 
-    /// For what this node wants itself: waits as long as there is hope.
-    MetadataClient client() {
+    @Override
+    public MetadataClient client() {
         return client;
     }
 
-    /// For what clients ask: fails at once where no controller has been active for a while.
-    MetadataClient requests() {
+    @Override
+    public MetadataClient requests() {
         return requests;
     }
 

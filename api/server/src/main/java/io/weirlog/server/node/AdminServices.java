@@ -1,0 +1,108 @@
+package io.weirlog.server.node;
+
+import io.grpc.ServerServiceDefinition;
+import io.micrometer.core.instrument.Gauge;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.archive.ArchiveSweeper;
+import io.weirlog.server.balance.BalanceCalls;
+import io.weirlog.server.balance.MoveRate;
+import io.weirlog.server.grpc.admin.AccessApi;
+import io.weirlog.server.grpc.admin.AdminApi;
+import io.weirlog.server.grpc.admin.BalanceApi;
+import io.weirlog.server.grpc.admin.CapacityQuotaCalls;
+import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
+import io.weirlog.server.grpc.admin.RecordSkips;
+import io.weirlog.server.grpc.admin.SettingsApi;
+import io.weirlog.server.peer.MetadataPropagation;
+import io.weirlog.server.replication.LostOffsets;
+import io.weirlog.server.restore.BackupApi;
+import io.weirlog.server.restore.BackupContext;
+import io.weirlog.server.restore.Checkpointer;
+import io.weirlog.server.settings.ClusterSettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Wires the administration of topics, balance, settings, access and backups.
+final class AdminServices implements BrokerPart {
+    private final List<ServerServiceDefinition> forClients;
+    private final MoveRate moveRate;
+
+    /// @param others the other parts' services for clients, which checkpoints and restores call
+    AdminServices(BrokerContext broker, StatusServices status, List<ServerServiceDefinition> others)
+            throws NodeStartException {
+        var topics = broker.topics;
+        var metadata = broker.metadata;
+        var executor = broker.executor;
+        moveRate = new MoveRate(broker.partitions, metadata.liveConfig());
+        var propagation = new MetadataPropagation(broker.identity, metadata.feed(), metadata.connections(), executor);
+        var nodes = new ClusterSettings(broker.identity, metadata.settings(), metadata.connections());
+        var capacity = new CapacityQuotaCalls(topics, status.topicQuotas, status.observations);
+        var brokers = new BalanceCalls(broker.identity, broker.fanOut);
+        var own = List.of(
+                topicApi(broker, status).definition(),
+                new BalanceApi(topics, metadata.requests(), brokers, metadata.liveConfig(), executor).definition(),
+                new SettingsApi(topics, metadata.requests(), metadata.liveConfig(), nodes, propagation, executor)
+                        .definition(),
+                new AccessApi(topics, metadata.requests(), propagation, broker.access, capacity, executor)
+                        .definition());
+        var backups = startCheckpoints(
+                broker, Stream.concat(others.stream(), own.stream()).toList());
+        forClients = Stream.concat(own.stream(), Stream.of(new BackupApi(backups, executor).definition()))
+                .toList();
+    }
+
+    private static AdminApi topicApi(BrokerContext broker, StatusServices status) {
+        return new AdminApi(
+                broker.topics,
+                broker.metadata.requests(),
+                broker.openings,
+                status.reports,
+                status.observations,
+                broker.partitions,
+                new DeleteRecordsCalls(broker.topics, broker.partitions, broker.executor, Optional.of(broker.relay)),
+                new RecordSkips(broker.topics, new LostOffsets(broker.identity, broker.partitions, broker.fanOut)),
+                () -> broker.metadata.liveConfig().current().newTopics(),
+                broker.executor);
+    }
+
+    /// Starts nothing without an archive.
+    ///
+    /// @param services without interceptors: a restore is authorized as a whole, and a checkpoint has no user
+    private static Optional<BackupContext> startCheckpoints(
+            BrokerContext broker, List<ServerServiceDefinition> services) throws NodeStartException {
+        var archive = broker.storage.archive();
+        if (archive.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            var devices = broker.storage.devices();
+            var metadata = broker.metadata.requests();
+            var local = devices.connect(services, broker.executor, broker.resources);
+            var context = new BackupContext(
+                    archive.get().config(), archive.get().store(), broker.topics, metadata, broker.openings, local);
+            var sweeper = new ArchiveSweeper(context.store(), metadata, broker.topics::image);
+            var checkpointer =
+                    broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));
+            Gauge.builder("weirlog.archive.checkpoint.age", checkpointer, Checkpointer::ageSeconds)
+                    .baseUnit("seconds")
+                    .description("The age of the archive's newest checkpoint, on the brokers that may write one")
+                    .register(broker.registry);
+            return Optional.of(context);
+        } catch (IOException e) {
+            throw new NodeStartException("cannot start the archive's checkpoints: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forClients() {
+        return forClients;
+    }
+
+    @Override
+    public List<MetadataListener> metadataListeners() {
+        return List.of(moveRate);
+    }
+}

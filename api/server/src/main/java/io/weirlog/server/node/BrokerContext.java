@@ -1,0 +1,79 @@
+package io.weirlog.server.node;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.BuildInfo;
+import io.weirlog.server.NodeFacts;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.grpc.auth.AccessControl;
+import io.weirlog.server.history.BrokerHistory;
+import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.partition.TopicSettings;
+import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.relay.Relay;
+import java.time.InstantSource;
+import java.util.concurrent.ExecutorService;
+
+/// The objects that all parts of a broker share.
+final class BrokerContext {
+    final NodeConfig config;
+    final NodeIdentity identity;
+    final BrokerMetadata metadata;
+    final BrokerStorage storage;
+    final ReplicaManager partitions;
+    /// Runs tasks that may block.
+    final ExecutorService executor;
+    final MeterRegistry registry;
+    final AccessControl access;
+    /// Closes everything that the parts open, in the reverse order.
+    final ResourceStack resources;
+    final NodeFacts facts;
+    final TopicSettings settings;
+    final BrokerMetadataPublisher publisher;
+    final TopicLookup topics;
+    final OpenStreams streams;
+    final RequestMonitor monitor;
+    final Relay relay;
+    final TopicOpenings openings;
+    final BrokerFanOut fanOut;
+    final BrokerHistory history = new BrokerHistory(InstantSource.system());
+
+    BrokerContext(
+            NodeIdentity identity,
+            BrokerMetadata metadata,
+            BrokerDevices devices,
+            BrokerServices.Dependencies dependencies,
+            ResourceStack resources)
+            throws NodeStartException {
+        this.identity = identity;
+        this.metadata = metadata;
+        this.resources = resources;
+        config = metadata.liveConfig().started();
+        executor = dependencies.executor();
+        registry = dependencies.registry();
+        access = dependencies.access();
+        storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, registry));
+        partitions = storage.partitions();
+        settings = new TopicSettings(config.logs().producerExpiration());
+        publisher = new BrokerMetadataPublisher(config.nodeId(), partitions, settings);
+        streams = resources.opened(new OpenStreams());
+        facts = new NodeFacts(identity.clusterId(), config.nodeId(), BuildInfo.VERSION, config.limits());
+        topics = new TopicLookup(metadata.feed(), config.nodeId(), metadata::caughtUp, executor);
+        monitor = resources.opened(new RequestMonitor(config.nodeId(), config.limits(), registry));
+        relay = resources.opened(new Relay(
+                identity,
+                metadata.tls(),
+                metadata::internalAddress,
+                NodeBroker.answerBytesMax(config.limits()),
+                config.limits().relayMaxInFlight(),
+                registry));
+        openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
+        fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
+    }
+}

@@ -1,0 +1,121 @@
+package io.weirlog.server.node;
+
+import io.grpc.ServerServiceDefinition;
+import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.delay.DelayedCounts;
+import io.weirlog.server.group.OffsetsTopic;
+import io.weirlog.server.grpc.group.GroupServices;
+import io.weirlog.server.grpc.mover.MoverServices;
+import io.weirlog.server.grpc.queue.QueueServices;
+import io.weirlog.server.grpc.transaction.ServiceLogs;
+import io.weirlog.server.grpc.transaction.TransactionApi;
+import io.weirlog.server.queue.QueueTransactions;
+import io.weirlog.server.queue.QueuesTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Wires groups, queues, their share in transactions, and the movers of delayed jobs and dead letters.
+final class CoordinatorServices implements BrokerPart {
+    final DelayedCounts delayed = new DelayedCounts();
+    final GroupServices groups;
+    final QueueServices queues;
+    final TransactionApi transactionApi;
+    final MoverServices movers;
+    private final DataServices data;
+
+    CoordinatorServices(BrokerContext broker, DataServices data) {
+        this.data = data;
+        var topics = broker.topics;
+        var metadata = broker.metadata.requests();
+        var open = data.transactions.open();
+        groups = broker.resources.opened(new GroupServices(
+                groups(broker.config),
+                topics,
+                broker.partitions,
+                metadata,
+                broker.openings,
+                new GroupServices.Remote(broker.relay, data.consumer::offsets),
+                broker.executor,
+                open));
+        queues = broker.resources.opened(new QueueServices(
+                broker.config,
+                new QueueServices.Broker(
+                        topics, broker.partitions, metadata, broker.openings, broker.relay, broker.executor),
+                data.consumer,
+                groups.api(),
+                broker.streams,
+                data.unread));
+        var receipts = new QueueTransactions(topics, queues.queues(), queues.coordinators(), open, broker.executor);
+        data.markers.add(
+                OffsetsTopic.TOPIC,
+                (id, marker, epochRises, deadlineNanos) ->
+                        groups.endOffsets(id.partition(), marker, epochRises, deadlineNanos));
+        data.markers.add(QueuesTopic.TOPIC, (id, marker, _, _) -> receipts.end(id, marker));
+        var logs = new ServiceLogs(data.producer::append, groups.port(), receipts::hold);
+        transactionApi = data.transactions.api(logs, data.memory);
+        movers = movers(broker, data, logs, delayed);
+        // Queues and their mover need each other: a dead letter and its settlement share one transaction.
+        queues.servedBy(movers.deadLetters(queues.records()));
+    }
+
+    private static MoverServices movers(
+            BrokerContext broker, DataServices data, ServiceLogs logs, DelayedCounts delayed) {
+        var dependencies = new MoverServices.Dependencies(
+                broker.topics,
+                broker.settings,
+                broker.partitions,
+                data.appends,
+                data.transactions.writes(),
+                logs,
+                logs.withAppends(data.producer::appendAsBroker),
+                broker.executor);
+        return broker.resources.opened(
+                new MoverServices(dependencies, broker.metadata.requests(), broker.openings, delayed));
+    }
+
+    private static GroupConfig groups(NodeConfig config) {
+        var defaults = GroupConfig.DEFAULT;
+        var limits = config.coordination().groups();
+        return new GroupConfig(
+                config.coordination().memoryBytesPerKind(),
+                limits.membersMax(),
+                limits.sessionMillisMin(),
+                limits.sessionMillisMax(),
+                defaults.rebalanceMillisMax(),
+                defaults.heartbeatMillis(),
+                limits.offsetsRetention().toMillis(),
+                config.network()
+                        .kafka()
+                        .map(NodeConfig.KafkaPort::initialRebalanceMillis)
+                        .orElse(defaults.initialRebalanceMillis()),
+                defaults.blankGroupMillis());
+    }
+
+    /// [StatusServices] offers the queues' service, because it asks all brokers for their delayed jobs.
+    @Override
+    public List<ServerServiceDefinition> forClients() {
+        return List.of(
+                data.consumer.definition(Optional.of(groups.port())),
+                groups.api().definition(),
+                transactionApi.definition());
+    }
+
+    @Override
+    public List<ServerServiceDefinition> relayed() {
+        return Stream.concat(Stream.of(groups.api().relayedDefinition()), queues.relayedDefinitions().stream())
+                .toList();
+    }
+
+    @Override
+    public List<MetadataListener> metadataListeners() {
+        var listeners = new ArrayList<MetadataListener>();
+        listeners.add(groups.coordinators());
+        listeners.addAll(queues.listeners());
+        listeners.add(movers.follower());
+        return listeners;
+    }
+}

@@ -1,0 +1,158 @@
+package io.weirlog.server.node;
+
+import io.grpc.ServerServiceDefinition;
+import io.weirlog.internal.v1.ClientTroubles;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.server.config.LagDetail;
+import io.weirlog.server.delay.DelayMeters;
+import io.weirlog.server.delay.DelayedCounts;
+import io.weirlog.server.explain.TroubleTimes;
+import io.weirlog.server.grpc.admin.ClusterApi;
+import io.weirlog.server.grpc.admin.ExplainApi;
+import io.weirlog.server.grpc.admin.FlappingReplicas;
+import io.weirlog.server.grpc.admin.Snapshots;
+import io.weirlog.server.grpc.group.GroupServices;
+import io.weirlog.server.grpc.queue.QueueApi;
+import io.weirlog.server.metrics.TopicRates;
+import io.weirlog.server.network.ClientConnections;
+import io.weirlog.server.queue.QueueMeters;
+import io.weirlog.server.quota.ConnectionQuotas;
+import io.weirlog.server.quota.Quotas;
+import io.weirlog.server.security.OpenPorts;
+import io.weirlog.server.status.ArchiveReporter;
+import io.weirlog.server.status.BrokerApi;
+import io.weirlog.server.status.BrokerObservations;
+import io.weirlog.server.status.BrokerReporter;
+import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.LocalLoad;
+import io.weirlog.server.status.LocalObservations;
+import io.weirlog.server.status.LocalQuotaUse;
+import io.weirlog.server.status.NodeApi;
+import io.weirlog.server.status.NodeReports;
+import io.weirlog.server.status.ReplicaReporter;
+import io.weirlog.server.status.TopicQuotaMonitor;
+import io.weirlog.server.status.VitalsReader;
+import java.time.InstantSource;
+import java.util.List;
+
+/// Wires a broker's measurements, the quotas that rest on them, and its reports about itself and the cluster.
+final class StatusServices implements BrokerPart {
+    final ClientPorts.Limits limits;
+    final BrokerReports reports;
+    final BrokerObservations observations;
+    final TopicQuotaMonitor topicQuotas;
+    private final FlappingReplicas flapping = new FlappingReplicas(System::nanoTime);
+    private final TroubleTimes times = new TroubleTimes(InstantSource.system());
+    private final BrokerApi forNodes;
+    private final List<ServerServiceDefinition> forClients;
+
+    StatusServices(BrokerContext broker, DataServices data, CoordinatorServices coordinators, NodeApi node) {
+        var metadata = broker.metadata;
+        startMeters(broker, coordinators);
+        limits = limits(broker, data);
+        var reporter = reporter(broker, data, coordinators.groups, limits.quotas());
+        var own = observe(broker, limits, coordinators.delayed);
+        reports = new BrokerReports(broker.identity, reporter, broker.fanOut);
+        observations = new BrokerObservations(broker.identity, own, broker.fanOut);
+        topicQuotas = broker.resources.opened(new TopicQuotaMonitor(
+                broker.topics::image, observations, data.storageQuotas, broker.relay.timers(), broker.registry));
+        forNodes = new BrokerApi(broker.identity, metadata.feed(), broker.publisher, broker.partitions, reporter, own);
+        var nodes =
+                new NodeReports(broker.identity, node, metadata.controllers(), metadata.connections(), broker.executor);
+        var quorum = metadata.quorumService();
+        var snapshots = new Snapshots(
+                broker.topics,
+                metadata.controllers(),
+                quorum::voters,
+                reports,
+                nodes,
+                flapping,
+                times,
+                data.storageQuotas);
+        var queues = coordinators.queues.api(
+                new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedJobs));
+        var cluster = new ClusterApi(
+                broker.facts,
+                metadata.requests(),
+                snapshots,
+                OpenPorts.notices(broker.config),
+                observations,
+                broker.executor);
+        var explain = new ExplainApi(
+                snapshots, coordinators.groups.api(), coordinators.transactionApi, queues, broker.access.fixed());
+        forClients = List.of(queues.definition(), cluster.definition(), explain.definition(), quorum.definition());
+    }
+
+    private static void startMeters(BrokerContext broker, CoordinatorServices coordinators) {
+        var logs = broker.config.logs();
+        var timers = broker.relay.timers();
+        if (logs.groupLag() != LagDetail.OFF) {
+            broker.resources.opened(coordinators.groups.meters(
+                    broker.registry, broker.history, logs.groupLag(), logs.groupLagInterval()));
+            broker.resources.opened(new QueueMeters(
+                    coordinators.queues.coordinators(), broker.registry, broker.history, logs.groupLagInterval()));
+        }
+        broker.resources.opened(new DelayMeters(coordinators.delayed, broker.registry, timers));
+        broker.resources.opened(broker.history.sample(broker.partitions.traffic()::totals, timers));
+        broker.monitor.users().forgetIdleOn(timers);
+    }
+
+    private static ClientPorts.Limits limits(BrokerContext broker, DataServices data) {
+        var configured = broker.config.limits();
+        var waiting = new Quotas.Waiting(broker.relay.timers(), broker.executor, configured.requestMemoryBytes());
+        var quotas =
+                broker.resources.opened(new Quotas(System::nanoTime, broker.registry, broker.monitor.users(), waiting));
+        var connections = broker.resources.opened(new ClientConnections(configured.clients(), broker.registry));
+        broker.metadata.liveConfig().watch(now -> {
+            broker.monitor.reconfigure(now.limits());
+            connections.reconfigure(now.limits().clients());
+        });
+        var users = new ConnectionQuotas(() -> broker.topics.image().access().capacity(), broker.monitor.users());
+        return new ClientPorts.Limits(broker.access, connections, users, quotas, data.memory);
+    }
+
+    private static BrokerReporter reporter(
+            BrokerContext broker, DataServices data, GroupServices groups, Quotas quotas) {
+        var archive = broker.resources.opened(
+                new ArchiveReporter(broker.topics, broker.storage.archive().map(NodeArchive::status), broker.registry));
+        return new BrokerReporter(
+                broker.topics,
+                broker.partitions,
+                broker.storage.reserve(),
+                groups.coordinators(),
+                new ReplicaReporter.Appends(data.refused, broker.monitor.slowest()),
+                () -> ClientTroubles.newBuilder()
+                        .addAllLaggingGroups(groups.lagging())
+                        .addAllThrottled(quotas.throttled())
+                        .build(),
+                new VitalsReader(broker.registry, broker.topics, broker.partitions, archive));
+    }
+
+    private static LocalObservations observe(BrokerContext broker, ClientPorts.Limits limits, DelayedCounts delayed) {
+        var partitions = broker.partitions;
+        var reserve = broker.storage.reserve();
+        var timers = broker.relay.timers();
+        var rates = broker.resources.opened(new TopicRates(partitions, timers));
+        var quotaUse = new LocalQuotaUse(
+                broker.config.nodeId(), broker.topics::image, partitions, limits.users()::counts, delayed);
+        var load = broker.resources.opened(
+                new LocalLoad(partitions, reserve, broker.monitor.latencies(), broker.metadata.liveConfig(), timers));
+        return new LocalObservations(
+                partitions, reserve, rates, broker.history, limits.connections().clients(), quotaUse, load, delayed);
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forClients() {
+        return forClients;
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forNodes() {
+        return List.of(forNodes.definition());
+    }
+
+    @Override
+    public List<MetadataListener> metadataListeners() {
+        return List.of(limits.quotas(), topicQuotas, flapping, times);
+    }
+}

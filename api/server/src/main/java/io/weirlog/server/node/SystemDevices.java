@@ -1,0 +1,153 @@
+package io.weirlog.server.node;
+
+import io.grpc.Channel;
+import io.grpc.ServerServiceDefinition;
+import io.weirlog.common.BrokerId;
+import io.weirlog.log.cache.CacheConfig;
+import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.store.StoreException;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DiskWatch;
+import io.weirlog.replication.directory.TimedStorage;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.IsrController;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.archive.UploadConfig;
+import io.weirlog.server.config.ArchiveConfig;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.grpc.LocalCalls;
+import io.weirlog.server.network.PooledBuffers;
+import io.weirlog.server.node.directory.BrokerDirectories;
+import io.weirlog.server.partition.DiskReserve;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.replication.BrokerTransport;
+import io.weirlog.server.replication.StreamThreads;
+import io.weirlog.wire.BufferSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+
+/// The real devices of a broker: its locked and watched data directories, and its connections to other replicas.
+final class SystemDevices implements BrokerDevices, AutoCloseable {
+    /// Small objects make thousands of blocks, which must not take the descriptors that [OpenFileLimit] leaves spare.
+    private static final int CACHE_FILES_OPEN_MAX = 256;
+
+    private final ResourceStack resources = new ResourceStack();
+    private final BufferSource buffers = new PooledBuffers();
+    private final StreamThreads streamThreads = resources.opened(new StreamThreads());
+    private final Map<Path, DiskWatch> watches = new LinkedHashMap<>();
+    private final BrokerId self;
+    private final NodeClock clock;
+    private final BrokerDirectories directories;
+    private final BrokerTransport transport;
+
+    SystemDevices(NodeConfig config, NodeIdentity identity, NodeMetadata metadata) throws NodeStartException {
+        this.self = config.nodeId();
+        clock = new NodeClock(
+                ReplicationClock.SYSTEM,
+                config.dataDir(),
+                Thread.ofPlatform().daemon().name("weirlog-retention-time")::start);
+        var logs = config.logs();
+        try {
+            directories = resources.opened(BrokerDirectories.open(logs.directories(), config.dataDir(), identity));
+            directories.directories().stream()
+                    .filter(directory -> directory.problem().isEmpty())
+                    .map(DataDirectory::path)
+                    .forEach(path -> watches.put(
+                            path,
+                            metadata.disks().watch(path, path.resolve("..").normalize(), () -> 0)));
+            transport = resources.opened(new BrokerTransport(
+                    identity,
+                    metadata.tls(),
+                    id -> metadata.feed().image().broker(id),
+                    broker -> Optional.ofNullable(broker.endpoints().get(ListenerNames.INTERNAL)),
+                    streamThreads,
+                    NodeBroker.STORED_MESSAGE_BYTES_MAX,
+                    buffers));
+        } catch (NodeStartException | RuntimeException | Error e) {
+            resources.close();
+            throw e;
+        }
+    }
+
+    private Optional<DiskWatch> watchOf(Path file) {
+        return watches.entrySet().stream()
+                .filter(watch -> file.startsWith(watch.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    /// Of the data directories that could be used at the start.
+    Map<Path, DiskWatch> watches() {
+        return watches;
+    }
+
+    /// For streams between brokers, of either end.
+    StreamThreads streamThreads() {
+        return streamThreads;
+    }
+
+    /// Returns the ids of the usable data directories, in their configured order.
+    List<UUID> ids() {
+        return directories.ids();
+    }
+
+    @Override
+    public List<DataDirectory> directories() {
+        return directories.directories();
+    }
+
+    @Override
+    public Map<Path, UUID> directoryIds() {
+        return directories.idsByPath();
+    }
+
+    @Override
+    public long usableBytes(Path directory) {
+        return DiskReserve.DISKS.applyAsLong(directory);
+    }
+
+    @Override
+    public ReplicationClock clock() {
+        return clock;
+    }
+
+    @Override
+    public BufferSource buffers() {
+        return buffers;
+    }
+
+    @Override
+    public ReplicaManager openPartitions(ReplicaManagerConfig config, IsrController controller) throws IOException {
+        var storage = new TimedStorage(new FileStorage(), this::watchOf);
+        return new ReplicaManager(self, storage, config, clock, transport, controller);
+    }
+
+    @Override
+    public Archive openArchive(ArchiveConfig config) throws StoreException {
+        return new Archive(
+                config.location().open(),
+                UploadConfig.of(config),
+                new FileStorage(CACHE_FILES_OPEN_MAX),
+                CacheConfig.of(config.cacheBytes()));
+    }
+
+    @Override
+    public Channel connect(List<ServerServiceDefinition> services, Executor executor, ResourceStack owner)
+            throws IOException {
+        return owner.opened(new LocalCalls(services, executor)).channel();
+    }
+
+    @Override
+    public void close() {
+        resources.close();
+    }
+}
