@@ -14,8 +14,8 @@
   <!-- Tests only: nothing of it is shipped. -->
 
   <properties>
-    <!-- A tenth less CPU for the same seeds. -->
-    <weirlog.test.jvm>-XX:+UseParallelGC ${weirlog.test.inlining}</weirlog.test.jvm>
+    <!-- The first options save a tenth of the CPU. Fiber needs the last one. -->
+    <weirlog.test.jvm>-XX:+UseParallelGC ${weirlog.test.inlining} --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED</weirlog.test.jvm>
   </properties>
 
   <dependencies>

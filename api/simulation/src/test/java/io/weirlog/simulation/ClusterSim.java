@@ -23,6 +23,9 @@ public final class ClusterSim {
     static final String TOPIC_NAME = "t";
     static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
+    /// Runs everything that is no broker. Its threads may make blocking gRPC calls.
+    final SimHost clients;
+
     final SimPlan plan;
     final SimWorld world;
     final SimSwitches switches;
@@ -56,6 +59,7 @@ public final class ClusterSim {
 
     ClusterSim(long seed, SimSwitches switches, Optional<PrintStream> story) {
         this.world = new SimWorld(seed, story);
+        this.clients = new SimHost(this, "client");
         this.plan = SimPlan.of(seed);
 
         this.switches = switches;
@@ -189,7 +193,7 @@ public final class ClusterSim {
     void run() {
         LoggedErrors.during(world);
         try {
-            play();
+            clients.enter(this::play);
         } finally {
             LoggedErrors.during(null);
         }

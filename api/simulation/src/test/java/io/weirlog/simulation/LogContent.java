@@ -28,7 +28,7 @@ final class LogContent {
 
         /// The end of a producer's transaction.
         static Entry marker(RecordBatch batch) {
-            return new Entry(batch.leaderEpoch(), -1 - batch.producerId(), 0, false);
+            return new Entry(batch.leaderEpoch(), -2 - batch.producerId(), 0, false);
         }
 
         boolean isMarker() {

@@ -1,13 +1,20 @@
 package io.weirlog.simulation;
 
 import io.weirlog.replication.core.Bug;
+import io.weirlog.simulation.runtime.IdentityHashes;
+import io.weirlog.simulation.runtime.Redirects;
+import io.weirlog.simulation.runtime.SimChance;
+import io.weirlog.simulation.runtime.SimClocks;
+import io.weirlog.simulation.runtime.SimThreads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// Loads the program and the simulator once more, with patches.
+/// Loads the program and the simulator once more, with simulated clocks and threads, and with patches.
 final class PatchedClasses extends ClassLoader {
     private static final String OURS = "io.weirlog.";
+    private static final Redirects REDIRECTS =
+            new Redirects(List.of(SimClocks.class, SimThreads.class, SimChance.class, SimHooks.class));
 
     private final List<Replacement> replacements;
     private final Map<Bug, List<Patch>> patches;
@@ -39,7 +46,7 @@ final class PatchedClasses extends ClassLoader {
             if (file == null) {
                 throw new ClassNotFoundException(name);
             }
-            var bytes = patched(name, file.readAllBytes());
+            var bytes = IdentityHashes.add(REDIRECTS.apply(name, patched(name, file.readAllBytes())));
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);

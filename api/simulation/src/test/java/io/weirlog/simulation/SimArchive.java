@@ -2,7 +2,6 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataUnavailableException;
@@ -11,9 +10,9 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.archive.ArchiveSweeper;
-import io.weirlog.server.archive.ArchiveUploader;
+import io.weirlog.server.node.BrokerDevices;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/// Gives the brokers of a run the product's uploader, cache and sweeper, and disturbs them. A checkpoint is a position
-/// in the metadata log.
+/// Gives the brokers of a run an object store, and disturbs their uploads, caches and sweeps.
 final class SimArchive implements Activity {
     static final String PREFIX = "c";
 
@@ -40,14 +38,13 @@ final class SimArchive implements Activity {
         this.world = cluster.world;
         this.random = world.random("archive");
         var needed = new NeededObjects();
-        this.store = new SimStore(world, needed::deleting);
+        this.store = new SimStore(world, needed);
         this.oracle = new ArchiveOracle(cluster, plan, store, needed);
     }
 
     @Override
     public void start() {
         var troubles = cluster.plan.among(Fault.OF_STORE);
-        cluster.untilCalm(random, 900_000, this::checkpoint);
         if (!troubles.isEmpty()) {
             cluster.untilCalm(
                     random,
@@ -89,32 +86,19 @@ final class SimArchive implements Activity {
         }
     }
 
-    /// Wires a broker that starts.
-    void attach(SimLife life) {
+    BrokerDevices.Archive devicesOf(SimLife life) {
         var chance = world.random("archive of " + life);
         var cacheDisk = FaultyStorage.ofOneThread(chance.nextLong());
-        life.partitions()
-                .readArchiveThrough(new ArchiveCache(
-                        store,
-                        cacheDisk,
-                        Path.of("/cache"),
-                        plan.cache(),
-                        new ArchiveCache.Scheduling(store.executorOf(life), new SimScheduler(life), world::nowMillis)));
         if (!cluster.isCalm() && chance.nextInt(6) == 0) {
             world.count("archive: full cache disk");
             cacheDisk.faults().limitGrowth(chance.nextInt(1_000));
             world.after(chance.nextInt(2_000_000), () -> cacheDisk.faults().limitGrowth(Long.MAX_VALUE));
         }
-        var ports = new ArchiveUploader.Ports(
-                store, command -> commit(life, command), life.feed()::image, life::view, life.clock(), chance);
-        tick(
-                life,
-                new ArchiveUploader(
-                        plan.uploads(), ports, task -> life.after(chance.nextInt(200), task), store.executorOf(life)));
+        return new BrokerDevices.Archive(store, plan.uploads(), cacheDisk, plan.cache());
     }
 
     /// Some commits, or copies of them, arrive after elections, deletions and sweeps.
-    private CompletableFuture<MetadataReply> commit(SimLife life, MetadataCommand command) {
+    CompletableFuture<MetadataReply> commit(SimLife life, MetadataCommand command) {
         if (cluster.isCalm() || !life.isAlive() || random.nextInt(8) > 0) {
             return life.client().propose(command);
         }
@@ -128,38 +112,23 @@ final class SimArchive implements Activity {
         return answer;
     }
 
-    private void tick(SimLife life, ArchiveUploader uploader) {
-        life.after(plan.uploads().tickMillis() * 1000, () -> {
-            tick(life, uploader);
-            uploader.tick();
-            // The uploader survives its own bugs, and shows them only here.
-            for (var lag : uploader.lags()) {
-                lag.failure()
-                        .ifPresent(cause -> ClusterOracle.check(
-                                !cause.startsWith("java.") && !cause.startsWith(InvariantViolation.class.getName()),
-                                "A7: an upload of %s fails with %s",
-                                life,
-                                cause));
-            }
-        });
-    }
-
-    /// Some time later this is the oldest checkpoint, and any broker sweeps, however far its metadata lag.
-    private void checkpoint() {
-        var floor = MetadataImage.of(cluster.metadata.latest());
-        var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
-        world.after(
-                random.nextInt(random.nextBoolean() ? 20_000 : 800_000),
-                () -> node.life().ifPresent(life -> life.here(() -> sweep(life, floor))));
+    /// The uploader survives its own bugs, and shows them only in its status.
+    void checkUploads(SimLife life) {
+        for (var lag : life.broker().archiveLags()) {
+            lag.failure()
+                    .ifPresent(cause -> ClusterOracle.check(
+                            !cause.startsWith("java.") && !cause.startsWith(InvariantViolation.class.getName()),
+                            "A7: an upload of %s fails with %s",
+                            life,
+                            cause));
+        }
     }
 
     private void sweep(SimLife life, MetadataImage floor) {
-        oracle.needed.keepFrom(floor.index());
         try {
             new ArchiveSweeper(store, life.client(), life.feed()::image).sweep(floor);
-            world.count("archive: sweep");
         } catch (IOException e) {
-            world.count("archive: sweep failed");
+            throw new UncheckedIOException(e);
         }
     }
 

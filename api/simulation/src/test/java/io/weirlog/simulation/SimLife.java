@@ -7,74 +7,61 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.scrub.ScrubConfig;
-import io.weirlog.server.coordinator.CoordinatorPartitions;
-import io.weirlog.server.coordinator.Coordinators;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.NodeStartException;
 import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.grpc.consume.ReadPort;
-import io.weirlog.server.partition.BrokerMetadataPublisher;
-import io.weirlog.server.partition.TopicSettings;
-import io.weirlog.server.replication.MetadataGenerations;
-import io.weirlog.server.replication.MetadataIsrController;
-import io.weirlog.server.transaction.TransactionPort;
+import io.weirlog.server.node.BrokerPort;
+import io.weirlog.simulation.runtime.SimExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// One life of a broker's process: the parts that a node puts together in production, on the simulated ports.
+/// One life of a broker's process: the wiring of a real node ([BrokerPort]), on [SimDevices].
 ///
 /// ```
 /// register, fenced -> follow the metadata, open the partitions -> in service -> killed, crashed, or stopped cleanly
 /// ```
-final class SimLife {
+final class SimLife extends SimHost {
     private static final long TICK_MICROS = 50_000;
-    private static final ScrubConfig SCRUBS = new ScrubConfig(OptionalLong.of(16 << 20), Duration.ofSeconds(1));
 
     /// Ends whatever a life was doing when it ended.
     static final class Over extends Error {
         private static final long serialVersionUID = 1;
     }
 
-    private final ClusterSim cluster;
+    /// Its ends of the gRPC calls in flight.
+    final Set<SimCallEnd> calls = new LinkedHashSet<>();
+
     private final SimNode node;
     private final FaultyStorage disk;
     private final int ordinal;
-    private final Random random;
     private final SimFeed feed;
     private final SimDisk hangs;
     private final @Nullable PartitionView[] lookedAt;
     private final long[] endsSeen;
-    private final MetadataIsrController isrController;
-    private @Nullable ReplicaManager partitions;
-    private @Nullable BrokerMetadataPublisher broker;
+    private final SimQuorumAccess quorum;
+    private @Nullable BrokerPort broker;
     private @Nullable ReadPort reads;
-    private @Nullable CoordinatorPort coordinators;
-    /// In runs with transactions.
-    private @Nullable TransactionPort transactions;
     private @Nullable BrokerEpoch epoch;
     private long registeredIndex;
     private boolean opened;
@@ -82,16 +69,15 @@ final class SimLife {
     private boolean over;
 
     SimLife(ClusterSim cluster, SimNode node, FaultyStorage disk, int ordinal, int metadataPosition) {
-        this.cluster = cluster;
+        super(cluster, node + "." + ordinal);
         this.node = node;
         this.disk = disk;
         this.ordinal = ordinal;
-        this.random = cluster.world.random("life " + node.number() + "." + ordinal);
         this.lookedAt = new PartitionView[SimPlan.PARTITIONS_MAX];
         this.endsSeen = new long[SimPlan.PARTITIONS_MAX];
-        this.feed = new SimFeed(this, cluster.metadata, random, metadataPosition);
+        this.feed = new SimFeed(this, cluster.metadata, random(), metadataPosition);
         this.hangs = new SimDisk(this);
-        this.isrController = new MetadataIsrController(id(), client(), task -> after(100_000, task));
+        this.quorum = new SimQuorumAccess(this, SimConfigs.of(node.number(), cluster.plan));
     }
 
     int number() {
@@ -115,7 +101,11 @@ final class SimLife {
     }
 
     ReplicaManager partitions() {
-        return Objects.requireNonNull(partitions);
+        return broker().partitions();
+    }
+
+    BrokerPort broker() {
+        return Objects.requireNonNull(broker);
     }
 
     /// Names this life.
@@ -132,11 +122,7 @@ final class SimLife {
     }
 
     CoordinatorPort coordinators() {
-        return Objects.requireNonNull(coordinators);
-    }
-
-    TransactionPort transactions() {
-        return Objects.requireNonNull(transactions);
+        return broker().groups();
     }
 
     SimFeed feed() {
@@ -144,7 +130,7 @@ final class SimLife {
     }
 
     Optional<PartitionView> view(TopicPartition id) {
-        return partitions == null ? Optional.empty() : partitions.view(id);
+        return broker == null ? Optional.empty() : partitions().view(id);
     }
 
     /// Whether its copy of a log has lost its end since the last time.
@@ -167,7 +153,7 @@ final class SimLife {
     }
 
     long syncMicros() {
-        return node.syncMicros(random);
+        return node.syncMicros(random());
     }
 
     // Time and its end.
@@ -196,7 +182,7 @@ final class SimLife {
 
     /// Whether other nodes reach it.
     boolean isServing() {
-        return isAlive() && partitions != null && epoch != null;
+        return isAlive() && broker != null && epoch != null;
     }
 
     /// Whether clients are served.
@@ -210,7 +196,13 @@ final class SimLife {
         }
     }
 
-    void after(long micros, Runnable task) {
+    @Override
+    public long wallMillis() {
+        return node.wallMillis();
+    }
+
+    @Override
+    public void after(long micros, Runnable task) {
         world().after(micros, () -> here(task));
     }
 
@@ -224,7 +216,7 @@ final class SimLife {
             return;
         }
         try {
-            task.run();
+            enter(task);
         } catch (Over | CrashException e) {
             world().count("life ended in the middle of a task");
         }
@@ -240,34 +232,33 @@ final class SimLife {
 
     /// Lets everything else go on until the condition holds.
     boolean await(BooleanSupplier condition, long millisMax) {
-        boolean holds = world().await(() -> !isAlive() || condition.getAsBoolean(), millisMax * 1000);
+        return awaitNanos(condition, TimeUnit.MILLISECONDS.toNanos(millisMax));
+    }
+
+    @Override
+    protected boolean runUntil(BooleanSupplier condition, long micros) {
+        boolean holds = super.runUntil(() -> !isAlive() || condition.getAsBoolean(), micros);
         checkAlive();
         return holds;
     }
 
     void end() {
         over = true;
+        calls.forEach(SimCallEnd::breakConnection);
     }
 
     // Its way into service.
 
     void start() {
-        var clock = clock();
         here(() -> {
             // A data directory that a start cannot read is a failed disk, which needs an operator.
             try (var _ = cluster.plan.has(Fault.READ_ERRORS) ? disk.faults().spared() : null) {
-                partitions = new ReplicaManager(
-                        id(),
-                        disk,
-                        node.partitionsConfig(),
-                        clock,
-                        new SimTransport(cluster, this),
-                        isrController,
-                        new SimExecution(this, random));
-            } catch (IOException e) {
+                broker = new BrokerPort(
+                        quorum.identity, quorum, new SimDevices(this, node), new SimExecutor(this, Integer.MAX_VALUE));
+            } catch (NodeStartException e) {
                 throw new ClusterOracle.Violation("n" + number() + " cannot start: " + e);
             }
-            var _ = partitions
+            var _ = partitions()
                     .failure()
                     .thenAccept(cause -> after(1_000, () -> {
                         ClusterOracle.check(
@@ -278,25 +269,10 @@ final class SimLife {
                         world().count("node stopped because of its disks");
                         node.crash();
                     }));
-            partitions.scrubber().start(SCRUBS);
-            broker = new BrokerMetadataPublisher(id(), partitions, new TopicSettings(Duration.ofDays(1)));
-            hangs.watch(broker, node.folders());
-            cluster.archive.ifPresent(archive -> archive.attach(this));
-            reads = new ReadPort(feed, partitions, id(), new SimScheduler(this));
-            coordinators = new CoordinatorPort(
-                    id(), partitions, clock, task -> after(random.nextInt(200), task), new SimScheduler(this));
-            if (cluster.plan.transactions()) {
-                transactions = cluster.transactions.coordinators(
-                        this,
-                        new Coordinators.Dependencies(
-                                CoordinatorPartitions.of(partitions),
-                                clock,
-                                task -> after(random.nextInt(200), task),
-                                new SimScheduler(this),
-                                1 << 20));
-            }
+            hangs.watch(broker().publisher(), node.folders());
+            reads = new ReadPort(feed, partitions(), id(), new SimExecutor(this, 1));
             register(cluster.metadata.newRequest());
-            after(random.nextLong(TICK_MICROS), this::tick);
+            after(random().nextLong(TICK_MICROS), this::tick);
         });
     }
 
@@ -324,13 +300,17 @@ final class SimLife {
                 id(),
                 incarnation(),
                 Optional.empty(),
-                Map.of("client", new Endpoint("n" + number(), 7171)),
+                Map.of(
+                        "client",
+                        new Endpoint("n" + number(), 7171),
+                        ListenerNames.INTERNAL,
+                        new Endpoint("n" + number(), 7172)),
                 true,
                 node.cleanlyStopped(),
                 node.directories(),
                 FeatureRange.SUPPORTED,
                 Optional.of(partitions().disks().pageCacheId(node.bootId())),
-                MetadataGenerations.found(partitions().disks().generations(), directoryIds()),
+                broker().generations(),
                 OptionalLong.of(feed.image().index()));
         var _ = client().propose(command).whenComplete((reply, failure) -> {
             if (reply instanceof MetadataReply.BrokerRegistered(var registered, var index)) {
@@ -341,30 +321,12 @@ final class SimLife {
         });
     }
 
-    private Map<Path, UUID> directoryIds() {
-        return IntStream.range(0, node.folders().size())
-                .boxed()
-                .collect(Collectors.toMap(node.folders()::get, node.directories()::get));
-    }
-
     private void registered(BrokerEpoch registered, long index) {
         epoch = registered;
         registeredIndex = index;
         node.registered(registered);
         world().say(() -> "n" + number() + " is registered in epoch " + registered);
-        isrController.registered(registered);
-        partitions()
-                .disks()
-                .allowJournals(() -> Feature.JOURNAL.isIn(feed.image().featureLevel()));
-        partitions()
-                .disks()
-                .generations()
-                .begin(new MetadataGenerations(id(), registered, directoryIds(), client(), feed::image));
-        feed.subscribe(Objects.requireNonNull(broker));
-        feed.subscribe(coordinators().listener());
-        if (transactions != null) {
-            feed.subscribe(transactions.listener());
-        }
+        broker().registered(registered);
         awaitOpen();
     }
 
@@ -374,10 +336,11 @@ final class SimLife {
                     .flatMap(topic -> topic.partitions().stream()
                             .map(partition -> new TopicPartition(topic.id(), partition.partition())))
                     .toList();
-            if (Objects.requireNonNull(broker).appliedIndex() >= registeredIndex
+            if (broker().publisher().appliedIndex() >= registeredIndex
                     && partitions().assignments().awaitOpen(hosted, 0)) {
                 partitions().recovered();
                 opened = true;
+                broker().inService();
             } else {
                 after(20_000, this::awaitOpen);
             }
@@ -388,10 +351,10 @@ final class SimLife {
 
     private void tick() {
         after(TICK_MICROS, this::tick);
-        if (cluster.network.reachesController(number()) && !cluster.metadata.isAway()) {
+        cluster.archive.ifPresent(archive -> archive.checkUploads(this));
+        if (reachesController()) {
             if (epoch != null && opened && !stopping) {
-                cluster.controller.heard(
-                        this, epoch, Objects.requireNonNull(broker).appliedIndex());
+                cluster.controller.heard(this, epoch, broker().publisher().appliedIndex());
             }
             feed.reached(cluster.metadata.length() - 1);
         }
@@ -399,35 +362,11 @@ final class SimLife {
 
     /// This broker's way to the controller.
     MetadataClient client() {
-        return command -> {
-            var answer = new CompletableFuture<MetadataReply>();
-            if (!isAlive()) {
-                return answer;
-            }
-            if (!cluster.network.reachesController(number())) {
-                after(500_000, () -> answer.completeExceptionally(unavailable(true)));
-                return answer;
-            }
-            cluster.metadata.propose(
-                    command,
-                    outcome -> here(() -> {
-                        switch (outcome) {
-                            case SimMetadata.Outcome.Answered(var reply, var position) -> {
-                                if (cluster.switches.repliesBringTheirMetadata()) {
-                                    feed.reached(position);
-                                }
-                                answer.complete(reply);
-                            }
-                            case SimMetadata.Outcome.Failed(var notApplied) ->
-                                answer.completeExceptionally(unavailable(notApplied));
-                        }
-                    }));
-            return answer;
-        };
+        return quorum.requests();
     }
 
-    private static MetadataUnavailableException unavailable(boolean notApplied) {
-        return new MetadataUnavailableException("no answer", notApplied, null);
+    boolean reachesController() {
+        return cluster.network.reachesController(number()) && !cluster.metadata.isAway();
     }
 
     // Its clean end.
@@ -438,13 +377,7 @@ final class SimLife {
     boolean stop() {
         stopping = true;
         hangs.answer();
-        isrController.close();
-        partitions().close();
+        broker().close();
         return opened && partitions().closedCleanly();
-    }
-
-    @Override
-    public String toString() {
-        return "n" + number() + "." + ordinal;
     }
 }

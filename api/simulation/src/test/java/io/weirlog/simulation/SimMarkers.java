@@ -4,7 +4,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.replication.append.MarkerAppendResult;
-import io.weirlog.server.transaction.TransactionPort;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -12,13 +11,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/// The network between coordinators of transactions and the leaders of partitions: loses markers and answers, and
-/// brings copies of markers much later. All markers of a transaction have to say the same, whoever sends them (P5).
+/// Watches the markers that reach leaders, loses some answers, and brings copies of markers much later. All markers of
+/// a transaction must say the same, whichever coordinator sends them (P5).
 final class SimMarkers {
-    private static final long ANSWER_MICROS_MAX = 1_500_000;
-
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
@@ -32,7 +29,7 @@ final class SimMarkers {
     /// The coordinator of a partition of `__offsets` has acknowledged the end of a transaction.
     private record GroupsEnd(TopicPartition coordinated, long producerId, int number) {}
 
-    private record Sent(TopicPartition partition, TransactionMarker marker, boolean epochRises) {}
+    record Sent(TopicPartition partition, TransactionMarker marker, boolean epochRises) {}
 
     SimMarkers(ClusterSim cluster, TransactionDeadlines deadlines) {
         this.cluster = cluster;
@@ -51,24 +48,35 @@ final class SimMarkers {
         return groupsEnds.contains(new GroupsEnd(coordinated, producerId, number));
     }
 
-    /// A coordinator's way to leaders.
-    TransactionPort.MarkerPath pathOf(SimLife from) {
-        return (leader, partition, marker, rises) -> {
-            note(marker);
-            var to = cluster.node(leader.value());
-            var sent = new Sent(partition, marker, rises);
-            var answer = new CompletableFuture<MarkerAppendResult>();
-            send(from, to, sent, 0, answer::complete);
-            if (random.nextInt(8) == 0) {
-                send(from, to, sent, 500_000 + random.nextInt(8_000_000), _ -> world.count("late copy of a marker"));
+    /// @param write gives the marker to the broker
+    CompletableFuture<MarkerAppendResult> arrives(
+            SimLife life, Sent sent, Supplier<CompletableFuture<MarkerAppendResult>> write) {
+        note(sent.marker());
+        if (!cluster.isCalm() && random.nextInt(8) == 0) {
+            world.after(
+                    cluster.plan.scaled(500_000 + random.nextInt(8_000_000)),
+                    () -> cluster.node(life.number())
+                            .life()
+                            .filter(SimLife::isOpen)
+                            .ifPresent(later -> repeat(later, sent)));
+        }
+        return write.get().thenApply(outcome -> {
+            world.count("marker: " + outcome.getClass().getSimpleName());
+            if (life.isAlive()) {
+                noteAnswer(life, sent, outcome);
             }
-            world.after(ANSWER_MICROS_MAX, () -> {
-                if (!answer.isDone()) {
-                    from.here(() -> answer.complete(new MarkerAppendResult.Unknown()));
-                }
-            });
-            return answer;
-        };
+            return !cluster.isCalm() && random.nextInt(15) == 0 ? new MarkerAppendResult.Unknown() : outcome;
+        });
+    }
+
+    private void repeat(SimLife life, Sent sent) {
+        world.count("late copy of a marker");
+        life.spawn(() -> {
+            var _ = life.broker()
+                    .markers()
+                    .appendMarker(
+                            sent.partition(), sent.marker(), sent.epochRises(), (world.nowMicros() + 1_000_000) * 1000);
+        });
     }
 
     private void note(TransactionMarker marker) {
@@ -80,28 +88,6 @@ final class SimMarkers {
         }
         ClusterOracle.check(
                 before == null || before == marker.outcome(), "P5: the end of %s was %s, now %s", key, before, marker);
-    }
-
-    private void send(SimLife from, SimNode to, Sent sent, long lateMicros, Consumer<MarkerAppendResult> answer) {
-        var answerIsLost = random.nextInt(15) == 0;
-        world.after(lateMicros + cluster.network.delay(), () -> {
-            if (cluster.network.isCut(from.number(), to.number())) {
-                return;
-            }
-            to.life()
-                    .filter(SimLife::isOpen)
-                    .ifPresent(life -> life.here(() -> {
-                        var _ = take(life, sent).thenAccept(outcome -> {
-                            world.count("marker: " + outcome.getClass().getSimpleName());
-                            if (life.isAlive()) {
-                                noteAnswer(life, sent, outcome);
-                            }
-                            if (life.isAlive() && !answerIsLost) {
-                                world.after(cluster.network.delay(), () -> from.here(() -> answer.accept(outcome)));
-                            }
-                        });
-                    }));
-        });
     }
 
     private void noteAnswer(SimLife life, Sent sent, MarkerAppendResult outcome) {
@@ -131,16 +117,5 @@ final class SimMarkers {
 
     private boolean isForGroups(Sent sent) {
         return !cluster.partitionIds().contains(sent.partition());
-    }
-
-    private CompletableFuture<MarkerAppendResult> take(SimLife life, Sent sent) {
-        return isForGroups(sent)
-                ? life.coordinators().end(sent.partition(), sent.marker())
-                : life.partitions()
-                        .appendMarker(
-                                sent.partition(),
-                                sent.marker(),
-                                sent.epochRises(),
-                                (world.nowMicros() + 1_000_000) * 1000);
     }
 }

@@ -177,7 +177,8 @@ final class SimNode {
         formerEpoch = setUp;
     }
 
-    ReplicaManagerConfig partitionsConfig() {
+    /// Returns sizes and intervals that are smaller than a configuration allows.
+    ReplicaManagerConfig partitionsConfig(DiskSpace room) {
         return new ReplicaManagerConfig(
                 folders.stream().map(DataDirectory::of).toList(),
                 1 + number % 2,
@@ -190,17 +191,11 @@ final class SimNode {
                 Duration.ofSeconds(1),
                 new CleanerConfig(1, 1 << 16, OptionalLong.empty(), Duration.ofMillis(700)),
                 number % 3 == 0 ? OptionalLong.empty() : OptionalLong.of(10_000_000),
-                new DiskSpace() {
-                    @Override
-                    public boolean mayFollow(Path directory) {
-                        return !diskIsFull;
-                    }
+                room);
+    }
 
-                    @Override
-                    public boolean mayResume(Path directory) {
-                        return !diskIsFull;
-                    }
-                });
+    boolean isDiskFull() {
+        return diskIsFull;
     }
 
     // Lives.

@@ -170,7 +170,8 @@ final class SimProducers {
         final Acks acks;
         final int inFlightMax;
         final WindowPort<Batch> window;
-        final long id = producers.size() + 1L;
+        /// Brokers give out far lower ids.
+        final long id = 1_000_000_000L + producers.size();
         short epoch = -1;
         /// Whether a batch was given up in this epoch that may be missing in the log: then the next one may come
         /// too early.

@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.replication.core.Bug;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param counts empty if it failed
 record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
-    private static final ClassLoader SOUND = SimRun.class.getClassLoader();
+    private static final ClassLoader SOUND = new PatchedClasses(List.of(), Map.of());
     private static final ClassLoader BUGGY = BugPatches.classes();
 
     static {

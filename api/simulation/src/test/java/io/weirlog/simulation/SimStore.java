@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /// The object store of a run. It fails, stalls, returns wrong bytes, and completes calls after they have failed.
 final class SimStore implements ObjectStore {
+
+    static final String MARKER = SimArchive.PREFIX + "/cluster";
+    static final String CHECKPOINTS = SimArchive.PREFIX + "/checkpoints/";
 
     private static final List<FaultyStore.Fault> FAULTS = List.of(FaultyStore.Fault.values());
 
@@ -27,16 +28,16 @@ final class SimStore implements ObjectStore {
 
     private final SimWorld world;
     private final Random random;
-    private final Consumer<String> deleting;
+    private final NeededObjects needed;
     private final Map<Fault, Long> untilMicros = new EnumMap<>(Fault.class);
     private final Set<String> attempted = new HashSet<>();
     private final Set<String> confirmed = new HashSet<>();
 
-    /// @param deleting gets each key that a broker tries to delete
-    SimStore(SimWorld world, Consumer<String> deleting) {
+    SimStore(SimWorld world, NeededObjects needed) {
         this.world = world;
         this.random = world.random("store");
-        this.deleting = deleting;
+        this.needed = needed;
+        sound.objects().put(MARKER, new byte[1]);
     }
 
     void suffer(Fault trouble, long micros) {
@@ -53,16 +54,12 @@ final class SimStore implements ObjectStore {
         return world.nowMicros() < untilMicros.getOrDefault(trouble, 0L);
     }
 
-    /// A call cannot block the simulator's only thread, so the task that makes it is delayed.
-    Executor executorOf(SimLife life) {
-        return task -> {
-            if (has(Fault.STORE_STALL)) {
-                world.tookEffect(Fault.STORE_STALL);
-            }
-            life.after(
-                    100 + random.nextInt(has(Fault.STORE_STALL) ? 900_000 : random.nextInt(8) == 0 ? 60_000 : 5_000),
-                    task);
-        };
+    private long delayMicros() {
+        if (has(Fault.STORE_STALL)) {
+            world.tookEffect(Fault.STORE_STALL);
+            return random.nextInt(900_000);
+        }
+        return 100L + random.nextInt(random.nextInt(16) == 0 ? 60_000 : 3_000);
     }
 
     /// Whether the object exists, and its writer has learned that.
@@ -106,7 +103,7 @@ final class SimStore implements ObjectStore {
 
     @Override
     public void delete(String key) throws IOException {
-        deleting.accept(key);
+        needed.deleting(key);
         faulty(() -> {
             sound.delete(key);
             return true;
@@ -118,6 +115,10 @@ final class SimStore implements ObjectStore {
     }
 
     private <T> T faulty(Request<T> request) throws IOException {
+        if (SimHost.running() instanceof SimLife life) {
+            life.checkAlive();
+            life.sleep(delayMicros());
+        }
         sound.inject(this::faultOf);
         try {
             return request.send();

@@ -12,7 +12,6 @@ import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.transaction.TransactionPort;
@@ -32,7 +31,6 @@ import java.util.stream.Stream;
 /// transaction: its end is what its first marker says.
 final class SimTransactions implements Activity {
     private static final TopicId TOPIC = new TopicId(new UUID(1, 3));
-    private static final long FIRST_PRODUCER_ID = 1_000;
     /// How long a coordinator holds its answer to a leader, and how long that waits for it.
     private static final long HOLD_MILLIS = 1_000;
     private static final long ANSWER_MICROS_MAX = 1_500_000;
@@ -44,11 +42,10 @@ final class SimTransactions implements Activity {
     private final SimWorld world;
     private final Random random;
     private final SimInternalTopic topic;
-    private final SimMarkers markers;
+    final SimMarkers markers;
     private final TransactionDeadlines deadlines = new TransactionDeadlines();
     private final List<SimTransactor> producers = new ArrayList<>();
     private final Map<Long, SimTransaction> byValue = new HashMap<>();
-    private long producerIds = FIRST_PRODUCER_ID;
     private long restMicros = Long.MAX_VALUE;
 
     SimTransactions(ClusterSim cluster) {
@@ -250,14 +247,17 @@ final class SimTransactions implements Activity {
                         .flatMap(SimNode::life)
                         .filter(SimLife::isOpen)
                         .ifPresent(life -> life.here(() -> {
-                            var _ = life.transactions().ask(id, request).thenAccept(reply -> {
-                                if (life.isAlive()) {
-                                    noteOpening(id, request, reply);
-                                }
-                                if (life.isAlive() && !isLost) {
-                                    world.after(cluster.network.delay(), () -> answer.accept(reply));
-                                }
-                            });
+                            var _ = life.broker()
+                                    .transactions()
+                                    .ask(id, request)
+                                    .thenAccept(reply -> {
+                                        if (life.isAlive()) {
+                                            noteOpening(id, request, reply);
+                                        }
+                                        if (life.isAlive() && !isLost) {
+                                            world.after(cluster.network.delay(), () -> answer.accept(reply));
+                                        }
+                                    });
                         })));
     }
 
@@ -325,17 +325,5 @@ final class SimTransactions implements Activity {
         }
         ClusterOracle.check(
                 transaction.number == number || !transaction.rises, "P4: %s is taken for %s", transaction, number);
-    }
-
-    /// What a broker needs to coordinate transactions.
-    TransactionPort coordinators(SimLife life, Coordinators.Dependencies dependencies) {
-        return new TransactionPort(life.id(), dependencies, life.feed(), this::nextProducerId, markers.pathOf(life));
-    }
-
-    /// As a rule at once.
-    private CompletableFuture<Long> nextProducerId() {
-        return random.nextInt(10) == 0
-                ? CompletableFuture.failedFuture(new IllegalStateException("no answer of the controller"))
-                : CompletableFuture.completedFuture(producerIds++);
     }
 }

@@ -47,6 +47,7 @@ final class SimWorld {
     }
 
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
+    private final Thread thread = Thread.currentThread();
     private final Random order;
     final long seed;
     private final Optional<PrintStream> story;
@@ -90,6 +91,10 @@ final class SimWorld {
     }
 
     void after(long micros, Runnable action) {
+        if (!Thread.currentThread().equals(thread)) {
+            fail(new IllegalStateException(Thread.currentThread() + " is real: its origin needs a redirect"));
+            return;
+        }
         queue.add(new Event(nowMicros + Math.max(0, micros), order.nextInt(), scheduled++, action));
     }
 

@@ -1,47 +1,25 @@
 package io.weirlog.server.group;
 
-import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.MetadataListener;
-import io.weirlog.record.TransactionMarker;
-import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.append.MarkerAppendResult;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 
 /// The simulator's way into a broker's group coordinators.
 public final class CoordinatorPort {
     private final Coordinators<GroupRequest, GroupReply> coordinators;
 
-    public CoordinatorPort(
-            BrokerId self,
-            ReplicaManager partitions,
-            ReplicationClock clock,
-            Executor executor,
-            ScheduledExecutorService timers) {
-        this.coordinators = new Coordinators<>(
-                self,
-                new GroupKind(GroupConfig.DEFAULT),
-                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), clock, executor, timers, 1 << 20));
-    }
-
-    public MetadataListener listener() {
-        return coordinators;
+    public CoordinatorPort(Coordinators<GroupRequest, GroupReply> coordinators) {
+        this.coordinators = coordinators;
     }
 
     /// Where a group is kept; empty while there is no topic for groups.
@@ -79,11 +57,6 @@ public final class CoordinatorPort {
                 Optional.empty(),
                 Optional.of(new GroupRequest.Transaction(producerId, number)));
         return coordinators.ask(coordinated, request).thenApply(CoordinatorPort::isDone);
-    }
-
-    /// Ends a transaction in the groups of a partition of `__offsets`.
-    public CompletableFuture<MarkerAppendResult> end(TopicPartition coordinated, TransactionMarker marker) {
-        return TransactionEnds.end(coordinators, coordinated, marker);
     }
 
     private static boolean isDone(Answer<GroupReply> answer) {

@@ -1,0 +1,103 @@
+package io.weirlog.server.node;
+
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.archive.ArchiveLag;
+import io.weirlog.server.group.CoordinatorPort;
+import io.weirlog.server.grpc.auth.AccessControl;
+import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.security.TokenFiles;
+import io.weirlog.server.status.NodeApi;
+import io.weirlog.server.transaction.LocalMarkers;
+import io.weirlog.server.transaction.LocalTransactions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
+
+/// The simulator's way into [BrokerServices]. It leaves out [ClientPorts], and with it TLS, logins, the enforcement of
+/// rate quotas and the Kafka port.
+public final class BrokerPort {
+    private final ResourceStack subscriptions = new ResourceStack();
+    private final BrokerServices services;
+    private final List<ServerServiceDefinition> forClients;
+    private final List<ServerServiceDefinition> forNodes;
+
+    public BrokerPort(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, ExecutorService executor)
+            throws NodeStartException {
+        var registry = new SimpleMeterRegistry();
+        var access = AccessControl.open(
+                metadata.liveConfig().started().network().auth(),
+                TokenFiles.open(Optional.empty(), Optional.empty()),
+                metadata.feed(),
+                registry,
+                executor);
+        var node = new NodeApi(identity, metadata.tls(), "");
+        services = new BrokerServices(
+                identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node));
+        forClients = services.forClients().services().stream()
+                .map(service -> ServerInterceptors.intercept(service, RequestOrigin.reading()))
+                .toList();
+        forNodes = Stream.concat(
+                        services.forNodes().stream(),
+                        Stream.of(node.definition(), metadata.settings().definition()))
+                .toList();
+    }
+
+    public List<ServerServiceDefinition> forClients() {
+        return forClients;
+    }
+
+    public List<ServerServiceDefinition> forNodes() {
+        return forNodes;
+    }
+
+    public ReplicaManager partitions() {
+        return services.context.partitions;
+    }
+
+    public BrokerMetadataPublisher publisher() {
+        return services.context.publisher;
+    }
+
+    public Map<UUID, Long> generations() {
+        return services.context.storage.generations();
+    }
+
+    public CoordinatorPort groups() {
+        return new CoordinatorPort(services.coordinators.groups.coordinators());
+    }
+
+    public LocalTransactions transactions() {
+        return services.data.transactions.local();
+    }
+
+    public LocalMarkers.Log markers() {
+        return services.data.markers;
+    }
+
+    public List<ArchiveLag> archiveLags() {
+        return services.context.storage.archive().orElseThrow().status().lags().get();
+    }
+
+    public void registered(BrokerEpoch epoch) {
+        services.registered(epoch, subscriptions);
+    }
+
+    public void inService() throws InterruptedException {
+        services.inService();
+    }
+
+    public void close() {
+        subscriptions.close();
+        services.close();
+    }
+}

@@ -1,0 +1,122 @@
+package io.weirlog.simulation;
+
+import io.grpc.Drainable;
+import io.weirlog.simulation.runtime.SimProcess;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// One end of a gRPC call. It receives in order, and runs the callbacks of its listener one at a time.
+final class SimCallEnd {
+    private final ClusterSim cluster;
+    private final SimProcess process;
+    private final Executor callbacks;
+    private final Runnable onBreak;
+    private final Deque<Runnable> messages = new ArrayDeque<>();
+    private @Nullable SimCallEnd peer;
+    private @Nullable Runnable last;
+    private long requested;
+    private long arrivalMicros;
+    private boolean broken;
+
+    /// @param onBreak runs when this end notices that the connection is broken
+    SimCallEnd(ClusterSim cluster, SimProcess process, Executor callbacks, Runnable onBreak) {
+        this.cluster = cluster;
+        this.process = process;
+        this.callbacks = callbacks;
+        this.onBreak = onBreak;
+    }
+
+    /// Encodes a message, and reads its payload from the disk if it lies there.
+    static byte[] bytes(InputStream message) throws IOException {
+        try (message) {
+            if (!(message instanceof Drainable drainable)) {
+                return message.readAllBytes();
+            }
+            var bytes = new ByteArrayOutputStream();
+            drainable.drainTo(bytes);
+            return bytes.toByteArray();
+        }
+    }
+
+    void connect(SimCallEnd other) {
+        peer = other;
+        if (process instanceof SimLife life) {
+            life.calls.add(this);
+        }
+    }
+
+    void close() {
+        messages.clear();
+        if (process instanceof SimLife life) {
+            life.calls.remove(this);
+        }
+    }
+
+    /// Runs a task in the peer's process after the network's delay, unless the connection breaks.
+    void send(Runnable arrival) {
+        var to = peer;
+        if (to == null || broken || (process instanceof SimLife life && !life.isAlive())) {
+            return;
+        }
+        if (!process.equals(to.process) && (isCutFrom(to) || isReset())) {
+            breakConnection();
+            return;
+        }
+        arrivalMicros = Math.max(arrivalMicros + 1, process.nowMicros() + cluster.network.delay());
+        to.process.after(arrivalMicros - process.nowMicros(), arrival);
+    }
+
+    private boolean isCutFrom(SimCallEnd to) {
+        return process instanceof SimLife here
+                && to.process instanceof SimLife there
+                && cluster.network.isCut(here.number(), there.number());
+    }
+
+    private boolean isReset() {
+        return !cluster.isCalm()
+                && cluster.plan.has(Fault.CONNECTION_RESET)
+                && process.random().nextInt(50) == 0;
+    }
+
+    /// Each end notices at a time of its own. Messages in flight still arrive.
+    void breakConnection() {
+        for (var end : List.<SimCallEnd>of(this, Objects.requireNonNull(peer))) {
+            end.broken = true;
+            end.process.after(process.random().nextInt(process.random().nextBoolean() ? 5_000 : 500_000), end.onBreak);
+        }
+    }
+
+    void request(int count) {
+        requested += count;
+        deliver();
+    }
+
+    /// Runs the callback once the listener has requested a message.
+    void receive(Runnable callback) {
+        messages.add(callback);
+        deliver();
+    }
+
+    /// Runs the callback after those of all messages.
+    void receiveEnd(Runnable callback) {
+        last = callback;
+        deliver();
+    }
+
+    private void deliver() {
+        for (; requested > 0 && !messages.isEmpty(); requested--) {
+            callbacks.execute(messages.remove());
+        }
+        if (messages.isEmpty() && last != null) {
+            callbacks.execute(last);
+            last = null;
+        }
+    }
+}

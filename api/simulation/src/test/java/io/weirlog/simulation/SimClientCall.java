@@ -1,0 +1,122 @@
+package io.weirlog.simulation;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.weirlog.simulation.runtime.SimExecutor;
+import io.weirlog.simulation.runtime.SimProcess;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The caller's side of a simulated gRPC call, with gRPC's rules for deadlines and cancelled contexts.
+final class SimClientCall<Q, R> extends ClientCall<Q, R> {
+    final SimCallEnd end;
+    final Optional<Deadline> deadline;
+    private final ClusterSim cluster;
+    private final Supplier<Optional<SimChannel.Server>> target;
+    private final MethodDescriptor<Q, R> method;
+    private final Context context = Context.current();
+    private final SimProcess process = SimProcess.current();
+    private final Executor callbacks = context.fixedContextExecutor(new SimExecutor(process, 1));
+    private final Context.CancellationListener cancellation = _ -> abort(Status.CANCELLED);
+    private Listener<R> listener = new Listener<>() {};
+    private Optional<SimServerCall<?, ?>> server = Optional.empty();
+    private boolean closed;
+
+    SimClientCall(
+            ClusterSim cluster,
+            Supplier<Optional<SimChannel.Server>> target,
+            MethodDescriptor<Q, R> method,
+            CallOptions options) {
+        this.cluster = cluster;
+        this.target = target;
+        this.method = method;
+        this.end = new SimCallEnd(cluster, process, callbacks, () -> abort(Status.UNAVAILABLE));
+        this.deadline = Stream.concat(
+                        Stream.ofNullable(options.getDeadline()), Stream.ofNullable(context.getDeadline()))
+                .reduce(Deadline::minimum);
+    }
+
+    @Override
+    public void start(Listener<R> started, Metadata headers) {
+        listener = started;
+        var found = target.get();
+        var served = found.flatMap(there -> there.method(method.getFullMethodName()));
+        if (served.isEmpty()) {
+            process.after(
+                    cluster.network.delay(), () -> abort(found.isEmpty() ? Status.UNAVAILABLE : Status.UNIMPLEMENTED));
+            return;
+        }
+        cluster.world.count("call: " + method.getBareMethodName());
+        var call = new SimServerCall<>(cluster, found.orElseThrow().life(), served.get(), this);
+        server = Optional.of(call);
+        end.connect(call.end);
+        call.end.connect(end);
+        end.send(() -> call.start(headers));
+        callbacks.execute(listener::onReady);
+        deadline.ifPresent(
+                at -> process.after(at.timeRemaining(TimeUnit.MICROSECONDS), () -> abort(Status.DEADLINE_EXCEEDED)));
+        context.addListener(cancellation, Runnable::run);
+    }
+
+    @Override
+    public void request(int count) {
+        end.request(count);
+    }
+
+    @Override
+    public void sendMessage(Q message) {
+        try {
+            var bytes = SimCallEnd.bytes(method.streamRequest(message));
+            server.ifPresent(call -> end.send(() -> call.receive(bytes)));
+        } catch (IOException e) {
+            cancel("the request cannot be read", e);
+        }
+    }
+
+    @Override
+    public void halfClose() {
+        server.ifPresent(call -> end.send(call::halfClosed));
+    }
+
+    @Override
+    public void cancel(@Nullable String message, @Nullable Throwable cause) {
+        abort(Status.CANCELLED.withDescription(message).withCause(cause));
+    }
+
+    private void abort(Status status) {
+        if (!closed) {
+            server.ifPresent(call -> end.send(call::cancel));
+            close(status, new Metadata());
+        }
+    }
+
+    void receive(byte[] response, Runnable onTaken) {
+        if (!closed) {
+            end.receive(() -> {
+                onTaken.run();
+                listener.onMessage(method.parseResponse(new ByteArrayInputStream(response)));
+            });
+        }
+    }
+
+    void close(Status status, Metadata trailers) {
+        if (!closed) {
+            closed = true;
+            end.close();
+            context.removeListener(cancellation);
+            cluster.world.say(() -> process + " called " + method.getBareMethodName() + ": " + status);
+            callbacks.execute(() -> listener.onClose(status, trailers));
+        }
+    }
+}

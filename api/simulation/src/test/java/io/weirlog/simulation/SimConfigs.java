@@ -1,0 +1,58 @@
+package io.weirlog.simulation;
+
+import io.weirlog.server.config.ConfigResult;
+import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeConfigLoader;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The configuration of simulated brokers: the defaults, with intervals that fit into a run of seconds, and with fixed
+/// values where a default depends on the machine.
+final class SimConfigs {
+    private static final Map<String, String> COMMON = Map.of(
+            "request.memory.bytes",
+            "64MiB",
+            "coordinator.memory.bytes",
+            "64MiB",
+            "scrub.bytes.per.second",
+            "16MiB",
+            "scrub.interval",
+            "1s",
+            "metrics.group.lag.interval",
+            "3s");
+    /// [SimDevices] opens the simulated store, whatever the address says.
+    private static final Map<String, String> ARCHIVE = Map.of(
+            "archive.url",
+            "s3://simulated",
+            "archive.s3.credentials.source",
+            "environment",
+            "archive.cache.dir",
+            "/cache",
+            "archive.interval.ms",
+            "300",
+            "archive.keep.ms",
+            "300",
+            "archive.checkpoint.interval.ms",
+            "500");
+    private static final Map<Map<String, String>, NodeConfig> LOADED = new ConcurrentHashMap<>();
+
+    private SimConfigs() {}
+
+    static NodeConfig of(int node, SimPlan plan) {
+        var keys = new TreeMap<>(COMMON);
+        keys.put("node.id", Integer.toString(node));
+        plan.archive().ifPresent(_ -> keys.putAll(ARCHIVE));
+        return LOADED.computeIfAbsent(keys, SimConfigs::load);
+    }
+
+    private static NodeConfig load(Map<String, String> keys) {
+        return switch (NodeConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), List.of(), keys))) {
+            case ConfigResult.Valid(var config, var _) -> config;
+            case ConfigResult.Invalid(var problems) -> throw new IllegalStateException(problems.toString());
+        };
+    }
+}

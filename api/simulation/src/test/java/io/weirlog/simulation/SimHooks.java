@@ -1,0 +1,71 @@
+package io.weirlog.simulation;
+
+import io.grpc.ManagedChannel;
+import io.weirlog.common.Backoff;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.record.TransactionMarker;
+import io.weirlog.replication.append.MarkerAppendResult;
+import io.weirlog.server.archive.ArchiveSweeper;
+import io.weirlog.server.peer.NodeConnections;
+import io.weirlog.server.transaction.LocalMarkers;
+import io.weirlog.simulation.runtime.Replaces;
+import io.weirlog.simulation.runtime.SimProcess;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/// Replaces the calls by which a broker would reach the real network or file system, and taps its markers and sweeps.
+public final class SimHooks {
+    private SimHooks() {}
+
+    @Replaces(NodeConnections.class)
+    public static ManagedChannel channel(NodeConnections connections, Endpoint address) {
+        var cluster = SimHost.running().cluster;
+        return SimChannel.toInternalPort(
+                cluster, cluster.node(Integer.parseInt(address.host().substring(1))));
+    }
+
+    @Replaces(File.class)
+    public static long getTotalSpace(File directory) {
+        return SimDevices.DISK_BYTES;
+    }
+
+    /// Each data directory is a device of its own.
+    @Replaces(Files.class)
+    public static Object getAttribute(Path directory, String name, LinkOption... options) {
+        return directory;
+    }
+
+    @Replaces(Backoff.class)
+    public static long jitteredMillis(Backoff backoff, int failures, RandomGenerator random) {
+        return backoff.jitteredMillis(failures, SimProcess.current().random());
+    }
+
+    @Replaces(ArchiveSweeper.class)
+    public static long sweep(ArchiveSweeper sweeper, MetadataImage floor, Set<String> spared) throws IOException {
+        var cluster = SimHost.running().cluster;
+        cluster.world.count("archive: sweep");
+        cluster.archive.orElseThrow().oracle.needed.keepFrom(floor.index());
+        return sweeper.sweep(floor, spared);
+    }
+
+    @Replaces(LocalMarkers.Log.class)
+    public static CompletableFuture<MarkerAppendResult> appendMarker(
+            LocalMarkers.Log log, TopicPartition id, TransactionMarker marker, boolean epochRises, long deadlineNanos) {
+        var life = (SimLife) SimHost.running();
+        Supplier<CompletableFuture<MarkerAppendResult>> write =
+                () -> log.appendMarker(id, marker, epochRises, deadlineNanos);
+        // The broker's routes pass the same marker on to a coordinator.
+        return log.equals(life.broker().markers())
+                ? life.cluster.transactions.markers.arrives(life, new SimMarkers.Sent(id, marker, epochRises), write)
+                : write.get();
+    }
+}
