@@ -17,6 +17,9 @@ final class LogDirectoryQueue {
         /// For what the turn still lasts.
         int holds = 1;
 
+        @Nullable
+        Runnable lastWork;
+
         Turn(String name) {
             this.name = name;
         }
@@ -44,20 +47,32 @@ final class LogDirectoryQueue {
         }
     }
 
-    void leave(PartitionHost host) {
-        var turn = left(host);
+    /// Runs `work` when all other work of the host has ended, still in its turn. A [#leave] must follow it.
+    synchronized void finishWith(PartitionHost host, Runnable work) {
+        var turn = turns.get(host);
         if (turn != null) {
-            turn.ended.complete(null);
+            turn.lastWork = work;
         }
     }
 
-    private synchronized @Nullable Turn left(PartitionHost host) {
+    void leave(PartitionHost host) {
+        left(host).run();
+    }
+
+    /// Returns the next step, which must run outside the lock.
+    private synchronized Runnable left(PartitionHost host) {
         var turn = turns.get(host);
         if (turn == null || --turn.holds > 0) {
-            return null;
+            return () -> {};
+        }
+        var work = turn.lastWork;
+        if (work != null) {
+            turn.lastWork = null;
+            turn.holds = 1;
+            return work;
         }
         turns.remove(host);
         last.remove(turn.name, turn);
-        return turn;
+        return () -> turn.ended.complete(null);
     }
 }

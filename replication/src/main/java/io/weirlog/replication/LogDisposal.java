@@ -71,17 +71,21 @@ final class LogDisposal {
                 if (PartitionIdentity.topicIdIn(storage, directory)
                         .filter(deleted::contains)
                         .isPresent()) {
-                    var aside = DeletedDirectory.of(directory);
-                    storage.rename(directory, aside);
-                    directories.left(directory);
+                    deleteClosed(directory);
                     LOG.info("{} is deleted: its topic was deleted while this broker was away", directory);
-                    storage.syncDirectory(StorageFailures.folderOf(directory));
-                    finishDeletionLater(aside);
                 }
             } catch (IOException e) {
                 LOG.warn("{} is kept, although its topic may have been deleted", directory, e);
             }
         }
+    }
+
+    private void deleteClosed(Path directory) throws IOException {
+        var aside = DeletedDirectory.of(directory);
+        storage.rename(directory, aside);
+        directories.left(directory);
+        storage.syncDirectory(StorageFailures.folderOf(directory));
+        finishDeletionLater(aside);
     }
 
     private void finishDeletionLater(Path directory) {
@@ -105,7 +109,56 @@ final class LogDisposal {
 
     /// Ends the partition's service and deletes its log.
     void delete(PartitionHost host) {
+        turns.finishWith(host, () -> deleteRemainsLater(host));
         release(host, this::deleteLog);
+    }
+
+    /// A replica that waits for room or for a repair has a directory, but no open log that could delete it.
+    private void deleteRemainsLater(PartitionHost host) {
+        var directory = directories
+                .folderOf(host.name())
+                .filter(folder -> !closing && directories.problem(folder).isEmpty())
+                .map(folder -> folder.resolve(host.name()));
+        try {
+            directory.ifPresentOrElse(
+                    path -> threads.of(path).execute(() -> deleteRemains(host, path)), () -> turns.leave(host));
+        } catch (RejectedExecutionException e) {
+            turns.leave(host);
+        }
+    }
+
+    private void deleteRemains(PartitionHost host, Path directory) {
+        try {
+            if (!storage.exists(directory)) {
+                return;
+            }
+            if (isOfTopic(directory, host.assignment().id().topicId())) {
+                deleteClosed(directory);
+            } else {
+                LOG.warn(
+                        "{} may belong to another topic; it is kept as {}",
+                        directory,
+                        directories.quarantine(directory));
+                directories.left(directory);
+            }
+        } catch (IOException e) {
+            LOG.error("the log of {} could not be deleted", host.name(), e);
+        } finally {
+            turns.leave(host);
+        }
+    }
+
+    /// A log whose creation has failed names no topic yet, and has no segment.
+    private boolean isOfTopic(Path directory, TopicId topic) {
+        try {
+            return storage.list(directory).stream().noneMatch(name -> name.endsWith(".log"))
+                    || PartitionIdentity.topicIdIn(storage, directory)
+                            .filter(topic::equals)
+                            .isPresent();
+        } catch (IOException e) {
+            LOG.warn("the topic of {} cannot be read", directory, e);
+            return false;
+        }
     }
 
     private void release(PartitionHost host, BiConsumer<PartitionHost, PartitionLog> disposal) {
