@@ -78,8 +78,11 @@ final class Usage {
             "uncompressed");
 
     /// Their defaults depend on the machine.
-    private static final Set<ConfigKey<?>> MEASURED =
-            Set.of(ConfigKeys.RECOVERY_THREADS, ConfigKeys.SHARDS, ConfigKeys.REQUEST_MEMORY_BYTES);
+    private static final Set<ConfigKey<?>> MEASURED = Set.of(
+            ConfigKeys.RECOVERY_THREADS,
+            ConfigKeys.SHARDS,
+            ConfigKeys.REQUEST_MEMORY_BYTES,
+            ConfigKeys.COORDINATOR_MEMORY_BYTES);
 
     private final SortedSet<String> lines = new TreeSet<>();
 
