@@ -40,8 +40,10 @@ enum Fault implements Ingredient {
     UNCLEAN_ELECTION,
     /// See [SimHangs].
     HANGS,
-    /// A stopped broker's indexes and snapshots are damaged: see [SimDamage].
+    /// A stopped broker's indexes are damaged: see [SimDamage].
     DAMAGED_INDEX,
+    /// The same for snapshots of producers. Only runs with this fault flip bits in them.
+    DAMAGED_SNAPSHOT,
     /// The synced end of a stopped broker's log is damaged.
     DAMAGED_TAIL,
     BATCH_BITS,

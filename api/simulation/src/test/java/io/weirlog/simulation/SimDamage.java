@@ -37,7 +37,9 @@ final class SimDamage implements Activity {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("damage");
-        this.isOn = cluster.plan.has(Fault.DAMAGED_INDEX) || cluster.plan.has(Fault.DAMAGED_TAIL);
+        this.isOn = cluster.plan.has(Fault.DAMAGED_INDEX)
+                || cluster.plan.has(Fault.DAMAGED_SNAPSHOT)
+                || cluster.plan.has(Fault.DAMAGED_TAIL);
     }
 
     /// Stops a broker now and then, also in runs whose other faults stop none.
@@ -96,8 +98,8 @@ final class SimDamage implements Activity {
         if (cluster.plan.has(Fault.DAMAGED_INDEX) && random.nextBoolean()) {
             note(Fault.DAMAGED_INDEX, replica, log.damageTransactionIndex(random));
         }
-        if (cluster.plan.has(Fault.DAMAGED_INDEX) && random.nextBoolean()) {
-            note(Fault.DAMAGED_INDEX, replica, log.damageSnapshot(random));
+        if (cluster.plan.has(Fault.DAMAGED_SNAPSHOT) && random.nextBoolean()) {
+            note(Fault.DAMAGED_SNAPSHOT, replica, log.damageSnapshot(random));
         }
         if (cluster.plan.has(Fault.DAMAGED_TAIL)
                 && random.nextInt(3) == 0

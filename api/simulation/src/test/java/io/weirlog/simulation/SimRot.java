@@ -135,6 +135,8 @@ final class SimRot implements Activity {
         }
         var files = node.disk().files(directory.orElseGet(() -> any(node.folders()))).stream()
                 .filter(file -> !StoredLog.holdsBatches(file))
+                .filter(file -> cluster.plan.has(Fault.DAMAGED_SNAPSHOT)
+                        || !kindOf(file).equals(".snapshot"))
                 .toList();
         if (files.isEmpty()) {
             return false;
