@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.replication.core.Bug;
 import io.weirlog.simulation.runtime.IdentityHashes;
+import io.weirlog.simulation.runtime.Monitors;
 import io.weirlog.simulation.runtime.Redirects;
 import io.weirlog.simulation.runtime.SimChance;
 import io.weirlog.simulation.runtime.SimClocks;
@@ -54,7 +55,7 @@ final class PatchedClasses extends ClassLoader {
     }
 
     private byte[] patched(String name, byte[] original) {
-        var bytes = original;
+        var bytes = Monitors.remove(name, original);
         for (var replace : replacements) {
             if (replace.target().equals(name)) {
                 bytes = replace.apply(bytes);

@@ -2,6 +2,7 @@ package io.weirlog.simulation.runtime;
 
 import static io.weirlog.simulation.runtime.SimProcess.current;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -59,17 +60,28 @@ public final class SimThreads {
         return future.join();
     }
 
-    @Replaces(CompletableFuture.class)
-    public static <T> T get(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
+    @Replaces(Future.class)
+    public static <T> T get(Future<T> future) throws InterruptedException, ExecutionException {
         current().awaitNanos(future::isDone, Long.MAX_VALUE);
         return future.get();
+    }
+
+    @Replaces(Future.class)
+    public static <T> T get(Future<T> future, long time, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        current().awaitNanos(future::isDone, unit.toNanos(time));
+        return future.get(0, unit);
+    }
+
+    @Replaces(CompletableFuture.class)
+    public static <T> T get(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
+        return get((Future<T>) future);
     }
 
     @Replaces(CompletableFuture.class)
     public static <T> T get(CompletableFuture<T> future, long time, TimeUnit unit)
             throws InterruptedException, ExecutionException, TimeoutException {
-        current().awaitNanos(future::isDone, unit.toNanos(time));
-        return future.get(0, unit);
+        return get((Future<T>) future, time, unit);
     }
 
     /// Maps one item at a time, which is one of the orders that real threads could take.
@@ -98,6 +110,11 @@ public final class SimThreads {
     @Replaces(Semaphore.class)
     public static void acquireUninterruptibly(Semaphore permits) {
         acquire(permits);
+    }
+
+    @Replaces(Uninterruptibles.class)
+    public static boolean tryAcquireUninterruptibly(Semaphore permits, long time, TimeUnit unit) {
+        return tryAcquire(permits, time, unit);
     }
 
     @Replaces(BlockingQueue.class)
