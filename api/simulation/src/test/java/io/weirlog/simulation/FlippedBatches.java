@@ -138,7 +138,7 @@ final class FlippedBatches {
     boolean leavesGoodCopy(FlippedBatch flip) {
         var replica = flip.replica();
         // A move drops replicas without asking which of them is sound.
-        if (cluster.plan.has(Operation.BROKER_MOVES)
+        if ((cluster.plan.has(Operation.BROKER_MOVES) || cluster.plan.has(Operation.BALANCING))
                 && (replica.image().reassignment().isPresent()
                         || replica.others().stream()
                                 .anyMatch(other -> !leftIn(other).isEmpty()))) {

@@ -55,6 +55,7 @@ final class MetadataWatch {
             cluster.partitionIds().forEach(cluster.oracle.replicas::checkInSync);
         }
         var position = cluster.metadata.length() - 1;
+        cluster.controller.tasks.feed.reached(position);
         for (var node : cluster.nodes()) {
             node.life()
                     .ifPresent(life -> life.after(500 + cluster.faults.metadataDelayMicros(), () -> {

@@ -7,6 +7,7 @@ import java.util.function.Function;
 enum Operation implements Ingredient {
     BROKER_MOVES(SimBrokerMoves::new),
     DISK_MOVES(SimDiskMoves::new),
+    BALANCING(SimBalancing::new),
     MORE_PARTITIONS(SimMorePartitions::new),
     TOPIC_DELETIONS(cluster -> new SimDeletedTopics(cluster, false)),
     /// It takes effect only in a run with an archive.

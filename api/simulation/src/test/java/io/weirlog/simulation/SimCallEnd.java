@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -74,9 +75,17 @@ final class SimCallEnd {
     }
 
     private boolean isCutFrom(SimCallEnd to) {
-        return process instanceof SimLife here
-                && to.process instanceof SimLife there
-                && cluster.network.isCut(here.number(), there.number());
+        var here = node();
+        var there = to.node();
+        return here.isPresent() && there.isPresent() && cluster.network.isCut(here.getAsInt(), there.getAsInt());
+    }
+
+    /// Clients are on no node, and reach all brokers.
+    private OptionalInt node() {
+        if (process instanceof SimLife life) {
+            return OptionalInt.of(life.number());
+        }
+        return process instanceof SimControllerTasks ? OptionalInt.of(SimNetwork.CONTROLLER) : OptionalInt.empty();
     }
 
     private boolean isReset() {

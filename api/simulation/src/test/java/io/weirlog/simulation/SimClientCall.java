@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import com.google.common.base.Preconditions;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -32,6 +33,7 @@ final class SimClientCall<Q, R> extends ClientCall<Q, R> {
     private Listener<R> listener = new Listener<>() {};
     private Optional<SimServerCall<?, ?>> server = Optional.empty();
     private boolean closed;
+    private boolean maySend = true;
 
     SimClientCall(
             ClusterSim cluster,
@@ -76,21 +78,25 @@ final class SimClientCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void sendMessage(Q message) {
+        Preconditions.checkState(maySend, "call was cancelled or half-closed");
         try {
             var bytes = SimCallEnd.bytes(method.streamRequest(message));
             server.ifPresent(call -> end.send(() -> call.receive(bytes)));
         } catch (IOException e) {
-            cancel("the request cannot be read", e);
+            abort(Status.CANCELLED.withCause(e));
         }
     }
 
     @Override
     public void halfClose() {
+        Preconditions.checkState(maySend, "call was cancelled or half-closed");
+        maySend = false;
         server.ifPresent(call -> end.send(call::halfClosed));
     }
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
+        maySend = false;
         abort(Status.CANCELLED.withDescription(message).withCause(cause));
     }
 

@@ -45,6 +45,9 @@ final class SimConfigs {
     static NodeConfig of(int node, SimPlan plan) {
         var keys = new TreeMap<>(COMMON);
         keys.put("node.id", Integer.toString(node));
+        if (plan.has(Operation.BALANCING)) {
+            keys.put("balance.dead.broker.timeout", "1s");
+        }
         plan.archive().ifPresent(_ -> keys.putAll(ARCHIVE));
         return LOADED.computeIfAbsent(keys, SimConfigs::load);
     }

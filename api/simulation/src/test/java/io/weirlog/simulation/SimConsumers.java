@@ -8,11 +8,12 @@ import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
+import io.weirlog.wire.BufferSource;
+import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// to read.
 final class SimConsumers implements Activity {
     private static final long LOOK_MICROS = 200_000;
+    private static final DataPlane METHODS = new DataPlane(BufferSource.HEAP);
 
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -38,10 +40,9 @@ final class SimConsumers implements Activity {
 
     @Override
     public void startOn(TopicPartition id) {
-
         var consumer = new Consumer(id);
         consumers.add(consumer);
-        world.after(random.nextInt(100_000), consumer::look);
+        cluster.clients.after(random.nextInt(100_000), consumer::look);
     }
 
     /// From now on they only read.
@@ -69,10 +70,10 @@ final class SimConsumers implements Activity {
                         + end);
     }
 
-    private final class Consumer implements SimCall.Client {
+    private final class Consumer {
         final TopicPartition id;
         final ReaderPort port;
-        private @Nullable SimCall call;
+        private @Nullable SimStream<ConsumeRequest, Framed<ConsumeResponse>> call;
 
         Consumer(TopicPartition id) {
             this.id = id;
@@ -87,11 +88,8 @@ final class SimConsumers implements Activity {
 
         /// Opens another stream where the last one is gone.
         void look() {
-            world.after(LOOK_MICROS, this::look);
-            if (call != null && !call.life().isOpen()) {
-                disconnect();
-            }
-            if (call == null) {
+            cluster.clients.after(LOOK_MICROS, this::look);
+            if (call == null || !call.isOpen()) {
                 cluster.likelyLeader(id, random).life().filter(SimLife::isOpen).ifPresent(this::connect);
             }
             if (!stopped) {
@@ -101,8 +99,12 @@ final class SimConsumers implements Activity {
 
         private void connect(SimLife life) {
             world.count("consumer's stream opened");
-            call = new SimCall(cluster, life, this);
-            send(ConsumeRequest.newBuilder().setInitial(port.begin()).build());
+            var initial = ConsumeRequest.newBuilder().setInitial(port.begin()).build();
+            call = new SimStream<>(
+                    SimChannel.toClientPort(cluster, cluster.node(life.number())),
+                    METHODS.consume(),
+                    initial,
+                    message -> received(life, message));
         }
 
         private void disconnect() {
@@ -125,17 +127,11 @@ final class SimConsumers implements Activity {
             }
         }
 
-        @Override
-        public void ended() {
-            call = null;
-        }
-
-        @Override
-        public void received(Framed<ConsumeResponse> framed) {
+        private void received(SimLife life, Framed<ConsumeResponse> framed) {
             var message = framed.message();
             switch (message.getResponseCase()) {
                 case ASSIGNED -> port.assigned(message.getAssigned());
-                case BATCH -> take(framed);
+                case BATCH -> take(life, framed);
                 case END_OF_PARTITION -> {
                     var before = port.position();
                     port.endTold(message.getEndOfPartition());
@@ -157,7 +153,7 @@ final class SimConsumers implements Activity {
             }
         }
 
-        private void take(Framed<ConsumeResponse> framed) {
+        private void take(SimLife life, Framed<ConsumeResponse> framed) {
             var expected = new long[] {port.position()};
             try {
                 port.take(framed, returned -> {
@@ -173,7 +169,7 @@ final class SimConsumers implements Activity {
                     cluster.oracle.readers.consumed(id, record.offset(), entry);
                 });
             } catch (MalformedBatchException e) {
-                LogContent.refused(Objects.requireNonNull(call).life(), e);
+                LogContent.refused(life, e);
                 disconnect();
             }
         }

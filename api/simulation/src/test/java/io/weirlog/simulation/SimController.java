@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
@@ -18,16 +19,20 @@ final class SimController {
     private static final long EAGER_MILLIS = 50;
     private static final int LIVES_MAX = 1_000_000;
 
+    final SimControllerTasks tasks;
     private final ClusterSim cluster;
     private final BrokerLiveness liveness;
     private final LateReplicas late;
     private boolean active;
+    private long term;
 
     SimController(ClusterSim cluster) {
         this.cluster = cluster;
         this.liveness = new BrokerLiveness(
                 new BrokerLiveness.Times(cluster.plan.sessionMillis(), BROKEN_STREAM_GRACE_MILLIS, EAGER_MILLIS));
         this.late = new LateReplicas(cluster.plan.sessionMillis());
+        this.tasks = new SimControllerTasks(
+                cluster, () -> active ? new QuorumRole.Active(term) : new QuorumRole.Searching());
     }
 
     void start() {
@@ -46,6 +51,7 @@ final class SimController {
         boolean leads = !cluster.metadata.isAway();
         if (leads != active) {
             active = leads;
+            term++;
             late.deactivate();
             step(leads ? new Event.Activated(nowMillis()) : new Event.Deactivated());
         }

@@ -4,41 +4,54 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.command.ArchiveRequest;
-import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Uuids;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DeleteTopicRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchRequest;
+import io.weirlog.v1.FetchedPartition;
+import io.weirlog.v1.RestoreRequest;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.UUID;
+import java.util.TreeMap;
 
 /// Creates another topic, writes to it and deletes it, again and again under one name. It ends deleted, on all brokers.
-/// A new topic has none of its predecessors' records, and a restored one continues its archive.
+/// A new topic has none of its predecessors' records, and a restored one continues its archive and serves all of it.
 final class SimDeletedTopics implements Activity {
     static final String PREFIX = "passing-";
 
     private final ClusterSim cluster;
     private final Random random;
     private final Map<String, String> configs = new HashMap<>();
+    private final SimCaller operator;
     private final boolean restores;
     private final String name;
     private final Set<TopicPartition> led = new HashSet<>();
     /// The value of the first record that each topic may have.
     private final Map<TopicId, Long> firstValues = new LinkedHashMap<>();
 
+    private boolean busy;
+
     SimDeletedTopics(ClusterSim cluster, boolean restores) {
         this.cluster = cluster;
         this.restores = restores;
         this.name = PREFIX + (restores ? "restored" : "deleted");
         this.random = cluster.world.random(name);
+        this.operator = new SimCaller(cluster, random);
     }
 
     @Override
@@ -54,7 +67,15 @@ final class SimDeletedTopics implements Activity {
         configs.put(TopicConfigs.DURABILITY, cluster.plan.durability().configValue());
         configs.put(TopicConfigs.RETENTION_MS, "-1");
         configs.put(TopicConfigs.RETENTION_BYTES, "-1");
-        next();
+        write();
+        cluster.clients.spawn(() -> {
+            while (true) {
+                operator.pause(100_000);
+                busy = true;
+                operate();
+                busy = false;
+            }
+        });
     }
 
     private Optional<TopicImage> topic() {
@@ -63,6 +84,9 @@ final class SimDeletedTopics implements Activity {
 
     @Override
     public Optional<String> unrest() {
+        if (busy) {
+            return Optional.of("the operator still restores, reads or deletes " + name);
+        }
         return topic().map(_ -> name + " is not deleted yet")
                 .or(() -> cluster.nodes().stream()
                         .filter(this::keepsLog)
@@ -74,39 +98,107 @@ final class SimDeletedTopics implements Activity {
         return node.folders().stream().anyMatch(folder -> node.disk().exists(folder.resolve(name + "-0")));
     }
 
-    private void next() {
-        cluster.world.after(10_000 + random.nextInt(80_000), this::next);
+    private void operate() {
         var topic = topic();
         if (topic.isEmpty()) {
-            if (!cluster.isCalm() && random.nextInt(3) == 0) {
+            if (!cluster.isCalm()) {
                 create();
             }
+        } else if (isImporting(topic.get()) && !isLost(topic.get()) && random.nextInt(4) > 0) {
+            restore();
         } else if (cluster.isCalm() || random.nextInt(10) == 0) {
-            cluster.metadata.propose(new MetadataCommand.DeleteTopic(cluster.metadata.newRequest(), name), _ -> {});
-        } else {
-            topic.get()
-                    .partitions()
-                    .getFirst()
-                    .leader()
-                    .flatMap(leader -> cluster.node(leader.value()).life())
-                    .filter(SimLife::isOpen)
-                    .ifPresent(life -> life.here(() -> topic().ifPresent(latest -> append(life, latest))));
+            operator.call(
+                    AdminServiceGrpc.getDeleteTopicMethod(),
+                    DeleteTopicRequest.newBuilder()
+                            .setName(name)
+                            .setTopicId(Uuids.bytes(topic.get().id()))
+                            .build());
         }
     }
 
+    private static boolean isImporting(TopicImage topic) {
+        return topic.configs().containsKey(TopicConfigs.IMPORTING);
+    }
+
+    private boolean isLost(TopicImage topic) {
+        return cluster.isLeftWithoutReplicas(topic.partitions().getFirst());
+    }
+
     private void create() {
-        var metadata = cluster.metadata;
-        var topic = new NewTopic(name, new TopicId(new UUID(restores ? 2 : 3, firstValues.size() + 1)), 1, 2, configs);
-        firstValues.put(topic.topicId(), cluster.producers.nextValue());
-        var deleted = metadata.latest().archives().deleted();
-        metadata.propose(
-                !restores || deleted.isEmpty() || random.nextInt(4) == 0
-                        ? new MetadataCommand.CreateTopic(metadata.newRequest(), topic)
-                        : new MetadataCommand.AlterArchive(
-                                metadata.newRequest(),
-                                new ArchiveRequest.UndeleteTopic(
-                                        topic, deleted.getLast().topic().id())),
-                _ -> {});
+        if (restores && !cluster.metadata.latest().archives().deleted().isEmpty() && random.nextInt(6) > 0) {
+            restore();
+        } else {
+            operator.call(
+                    AdminServiceGrpc.getCreateTopicMethod(),
+                    CreateTopicRequest.newBuilder()
+                            .setName(name)
+                            .setPartitions(1)
+                            .setReplicationFactor(2)
+                            .putAllConfigs(configs)
+                            .build());
+        }
+    }
+
+    /// An impatient operator leaves the restore half done, and repeats it on another broker.
+    private void restore() {
+        var request = RestoreRequest.newBuilder().setTopic(name).build();
+        var call = new SimStream<>(operator.channel(), BackupServiceGrpc.getRestoreMethod(), request, response -> {
+            if (response.hasTopic()) {
+                cluster.world.count(response.getTopic().getState().name());
+            }
+        });
+        cluster.clients.awaitNanos(() -> !call.isOpen(), random.nextLong(1_000_000_000));
+        call.cancel();
+        topic().filter(topic -> !isImporting(topic) && !topic.archive().id().equals(topic.id()))
+                .ifPresent(this::readBack);
+    }
+
+    private void readBack(TopicImage topic) {
+        var folder = new TopicPartition(topic.archive().id(), 0);
+        var unread = new TreeMap<>(cluster.archive.orElseThrow().oracle.truth(folder).records);
+        while (!unread.isEmpty()
+                && topic().filter(now -> now.id().equals(topic.id()) && !isLost(now))
+                        .isPresent()) {
+            var request = FetchRequest.newBuilder();
+            request.addPartitionsBuilder()
+                    .setTopic(name)
+                    .setTopicId(Uuids.bytes(topic.id()))
+                    .setOffset(unread.firstKey());
+            operator.call(ConsumerServiceGrpc.getFetchMethod(), request.build())
+                    .ifPresent(response -> compare(response.getPartitions(0), unread));
+            operator.pause(50_000);
+        }
+    }
+
+    private void compare(FetchedPartition fetched, NavigableMap<Long, LogContent.Entry> unread) {
+        ClusterOracle.check(
+                fetched.getProblem().getReason() != ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                "lost: a restored record is refused: %s",
+                fetched.getProblem());
+        for (var record : fetched.getRecords().getRecordsList()) {
+            var archived = unread.pollFirstEntry();
+            if (archived != null) {
+                ClusterOracle.check(
+                        record.getOffset() == archived.getKey()
+                                && record.getTimestamp()
+                                        .equals(ProtoTimes.timestamp(Instant.ofEpochMilli(
+                                                archived.getValue().value()))),
+                        "lost: %s was archived, and %s is restored",
+                        archived,
+                        record);
+                cluster.world.tookEffect(Operation.TOPIC_RESTORES);
+            }
+        }
+    }
+
+    private void write() {
+        cluster.untilCalm(
+                random,
+                100_000,
+                () -> topic().flatMap(topic -> topic.partitions().getFirst().leader())
+                        .flatMap(leader -> cluster.node(leader.value()).life())
+                        .filter(SimLife::isOpen)
+                        .ifPresent(life -> life.here(() -> topic().ifPresent(latest -> append(life, latest)))));
     }
 
     private void append(SimLife life, TopicImage topic) {
@@ -120,11 +212,13 @@ final class SimDeletedTopics implements Activity {
         } else {
             checkNew(new ReplicaOracle.Copy(life, id), leading.log());
         }
-        cluster.producers.appendUnwatched(life, id, random);
+        if (!isImporting(topic)) {
+            cluster.producers.appendUnwatched(life, id, random);
+        }
     }
 
     private void checkNew(ReplicaOracle.Copy copy, PartitionLog log) {
-        long first = Objects.requireNonNull(firstValues.get(copy.id().topicId()));
+        long first = firstValues.computeIfAbsent(copy.id().topicId(), _ -> cluster.producers.nextValue());
         ReplicaOracle.forEach(
                 copy,
                 log,
@@ -143,8 +237,5 @@ final class SimDeletedTopics implements Activity {
         var folder = new TopicPartition(topic.archive().id(), 0);
         oracle.look(life, folder, leading.log());
         oracle.leads(new ReplicaOracle.Copy(life, id), leading.log(), oracle.truth(folder));
-        if (!folder.equals(id)) {
-            cluster.world.tookEffect(Operation.TOPIC_RESTORES);
-        }
     }
 }

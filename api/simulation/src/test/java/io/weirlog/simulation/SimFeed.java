@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
@@ -7,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// The metadata as one broker has them: behind the log, and told to each listener later still, as events or as a
+/// The metadata as one node has them: behind the log, and told to each listener later still, as events or as a
 /// snapshot in place of those that it missed.
 final class SimFeed implements MetadataFeed {
     private static final int NOTHING_YET = -1;
 
-    private final SimLife life;
+    private final SimHost host;
     private final SimMetadata metadata;
     private final Random random;
     private final List<Told> listeners = new ArrayList<>();
@@ -28,8 +29,8 @@ final class SimFeed implements MetadataFeed {
         }
     }
 
-    SimFeed(SimLife life, SimMetadata metadata, Random random, int position) {
-        this.life = life;
+    SimFeed(SimHost host, SimMetadata metadata, Random random, int position) {
+        this.host = host;
         this.metadata = metadata;
         this.random = random;
         this.position = position;
@@ -52,7 +53,7 @@ final class SimFeed implements MetadataFeed {
         return () -> listeners.remove(told);
     }
 
-    /// This broker's copy of the log reaches up to there.
+    /// This node's copy of the log reaches up to there.
     void reached(int newPosition) {
         if (newPosition > position) {
             position = newPosition;
@@ -63,7 +64,7 @@ final class SimFeed implements MetadataFeed {
     private void dispatch() {
         if (!dispatching) {
             dispatching = true;
-            life.after(random.nextInt(random.nextInt(8) == 0 ? 100_000 : 300), this::tellNext);
+            host.after(random.nextInt(random.nextInt(8) == 0 ? 100_000 : 300), this::tellNext);
         }
     }
 
@@ -84,7 +85,7 @@ final class SimFeed implements MetadataFeed {
         var missed = upTo - told.upTo;
         // Who is far behind is hardly told each event.
         if (told.upTo == NOTHING_YET || (missed > 1 && random.nextInt(missed > 5 ? 2 : 4) == 0)) {
-            life.world().count(told.upTo == NOTHING_YET ? "first snapshot" : "snapshot in place of events");
+            host.cluster.world.count(told.upTo == NOTHING_YET ? "first snapshot" : "snapshot in place of events");
             told.upTo = upTo;
             told.listener.onSnapshot(MetadataImage.of(metadata.at(upTo)));
             return;

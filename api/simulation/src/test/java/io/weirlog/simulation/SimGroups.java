@@ -14,7 +14,7 @@ import java.util.UUID;
 /// Groups without members that commit offsets and ask for them, each by one client that goes from coordinator to
 /// coordinator. What was acknowledged every later coordinator knows (G2).
 final class SimGroups implements Activity {
-    private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
+    static final TopicId TOPIC = new TopicId(new UUID(1, 2));
     private static final int GROUPS = 2;
 
     private final ClusterSim cluster;

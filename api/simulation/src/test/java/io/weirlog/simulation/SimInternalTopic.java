@@ -17,7 +17,10 @@ record SimInternalTopic(ClusterSim cluster, String name, TopicId id) {
                 TopicConfigs.SEGMENT_INDEX_BYTES, "400",
                 TopicConfigs.DURABILITY, cluster.plan.durability().configValue(),
                 TopicConfigs.MIN_INSYNC_REPLICAS, "2");
-        cluster.metadata.setUp(new MetadataCommand.CreateTopic(cluster.metadata.newRequest(), name, id, 2, 3, configs));
+        // The controller adds the third replica.
+        var replicas = cluster.plan.has(Operation.BALANCING) ? 2 : 3;
+        cluster.metadata.setUp(
+                new MetadataCommand.CreateTopic(cluster.metadata.newRequest(), name, id, 2, replicas, configs));
     }
 
     /// Why it is not complete on each of its brokers; empty if it is, or if nobody may lead it any more.

@@ -190,6 +190,10 @@ final class SimLife extends SimHost {
         return isServing() && opened && !stopping;
     }
 
+    boolean isStopping() {
+        return stopping;
+    }
+
     void checkAlive() {
         if (!isAlive()) {
             throw new Over();
@@ -270,7 +274,7 @@ final class SimLife extends SimHost {
                         node.crash();
                     }));
             hangs.watch(broker().publisher(), node.folders());
-            reads = new ReadPort(feed, partitions(), id(), new SimExecutor(this, 1));
+            reads = new ReadPort(feed, partitions(), id());
             register(cluster.metadata.newRequest());
             after(random().nextLong(TICK_MICROS), this::tick);
         });

@@ -7,7 +7,7 @@ import java.util.Random;
 /// Links between nodes and the connections over them. A message over a cut link is lost, and with it the stream:
 /// each end learns of that later, by its keepalive.
 final class SimNetwork {
-    private static final int CONTROLLER = 0;
+    static final int CONTROLLER = 0;
 
     private final SimWorld world;
     private final Random random;

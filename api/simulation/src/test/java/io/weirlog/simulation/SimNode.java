@@ -283,6 +283,9 @@ final class SimNode {
             return;
         }
         ending.after(0, () -> {
+            if (ending.isStopping()) {
+                return;
+            }
             world.say(() -> "n" + number + " stops");
             var clean = ending.stop();
             world.count(clean ? "clean stop" : "stop that was not clean");

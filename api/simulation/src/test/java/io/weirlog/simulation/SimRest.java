@@ -110,6 +110,9 @@ final class SimRest {
         if (!metadata.isSettled()) {
             return Optional.of("commands are on their way to the metadata");
         }
+        if (cluster.controller.tasks.hasMaintenance()) {
+            return Optional.of("an internal topic lacks replicas or configs");
+        }
         if (cluster.network.hasSilentStream()) {
             return Optional.of("a follower has not noticed that its stream is broken");
         }

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import com.google.common.base.Preconditions;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -25,6 +26,7 @@ final class SimServerCall<Q, R> extends ServerCall<Q, R> {
     private Listener<Q> listener = new Listener<>() {};
     private int unread;
     private boolean closed;
+    private boolean closeCalled;
     private boolean cancelled;
 
     SimServerCall(ClusterSim cluster, SimLife life, ServerMethodDefinition<Q, R> method, SimClientCall<?, ?> client) {
@@ -84,6 +86,7 @@ final class SimServerCall<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void sendMessage(R message) {
+        Preconditions.checkState(!closeCalled, "call is closed");
         try {
             var bytes = SimCallEnd.bytes(getMethodDescriptor().streamResponse(message));
             unread++;
@@ -107,6 +110,8 @@ final class SimServerCall<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void close(Status status, Metadata trailers) {
+        Preconditions.checkState(!closeCalled, "call already closed");
+        closeCalled = true;
         if (!closed && life.isAlive()) {
             closed = true;
             end.send(() -> client.end.receiveEnd(() -> client.close(status.withCause(null), trailers)));

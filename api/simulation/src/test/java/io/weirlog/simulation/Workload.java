@@ -8,6 +8,7 @@ enum Workload implements Ingredient {
     PLAIN_WRITES(cluster -> cluster.producers.writers(false)),
     IDEMPOTENT_WRITES(cluster -> cluster.producers.writers(true)),
     GROUPS(cluster -> cluster.groups),
+    SERVICE_CLIENTS(SimServiceClients::new),
     COMPACTION(SimCompaction::new),
     TRANSACTIONS(cluster -> cluster.transactions),
     ARCHIVE(cluster -> cluster.archive.orElseThrow());

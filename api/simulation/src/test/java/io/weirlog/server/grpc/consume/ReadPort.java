@@ -1,16 +1,10 @@
 package io.weirlog.server.grpc.consume;
 
-import com.google.common.util.concurrent.MoreExecutors;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.server.NodeFacts;
-import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.OffsetQuery;
@@ -19,64 +13,23 @@ import io.weirlog.server.partition.PartitionRead;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.request.RequestMemory;
-import io.weirlog.v1.ConsumeRequest;
-import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.Framed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 
 /// The simulator's way into a broker's reads, as a stream or a fetch of a client uses them.
 public final class ReadPort {
     private static final int BYTES_MAX = 2_000;
 
-    private static final int REQUEST_BYTES_MAX = 1 << 20;
-
-    private final NodeFacts facts;
-    private final OpenStreams openStreams;
     private final PartitionReads reads;
     private final ReadProblems problems;
-    private final PartitionReader reader;
-    private final Subscriptions subscriptions;
-    private final RequestMemory unread = new RequestMemory(Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /// @param timers of this life of the broker
-    public ReadPort(MetadataFeed feed, ReplicaManager partitions, BrokerId self, ScheduledExecutorService timers) {
-        var topics = new TopicLookup(feed, self, CompletableFuture::new, Runnable::run);
-        var clients = new NodeConfig.ClientLimits(1, 1, 1, 100);
-        var limits =
-                new NodeConfig.Limits(1, REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, 1, 1, 0, clients);
-        this.facts = new NodeFacts("cluster", self, "simulated", limits);
-        this.openStreams = new OpenStreams(timers);
+    public ReadPort(MetadataFeed feed, ReplicaManager partitions, BrokerId self) {
         this.reads = new PartitionReads(partitions);
-        this.problems = new ReadProblems(topics, reads);
-        this.reader = new PartitionReader(topics, reads, REQUEST_BYTES_MAX);
-        var offsetReader = new OffsetReader(topics, reads);
-        var offsets = new OffsetLookups(topics, offsetReader, Optional.empty(), Runnable::run);
-        this.subscriptions = new Subscriptions(topics, partitions, new StartPositions(offsetReader, offsets));
-    }
-
-    /// Opens the broker's end of a Consume stream, as between a client and the leader that it reads from.
-    ///
-    /// @param executor runs one task after the other
-    public StreamObserver<ConsumeRequest> open(
-            ServerCallStreamObserver<Framed<ConsumeResponse>> responses, Executor executor) {
-        return new ConsumeStream(
-                facts,
-                openStreams,
-                subscriptions,
-                reader,
-                responses,
-                new UnreadAnswers(unread, Optional.empty()),
-                MoreExecutors.newSequentialExecutor(executor),
-                Optional.empty(),
-                Optional.empty());
+        this.problems = new ReadProblems(new TopicLookup(feed, self, CompletableFuture::new, Runnable::run), reads);
     }
 
     public sealed interface Answer {

@@ -1,0 +1,49 @@
+package io.weirlog.simulation;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Makes a client's calls, each to a random broker. It is used on the threads of [ClusterSim#clients].
+record SimCaller(ClusterSim cluster, Random random) {
+    private static final long DEADLINE_MICROS = 1_500_000;
+
+    /// Returns nothing if the call fails. The request may still take effect then.
+    <Q, R> Optional<R> call(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, _ -> {});
+    }
+
+    <Q, R> Optional<R> call(MethodDescriptor<Q, R> method, Q request, Consumer<Problem> onFailure) {
+        var options =
+                CallOptions.DEFAULT.withDeadlineAfter(cluster.plan.scaled(DEADLINE_MICROS), TimeUnit.MICROSECONDS);
+        try {
+            return Optional.of(ClientCalls.blockingUnaryCall(channel(), method, options, request));
+        } catch (StatusRuntimeException e) {
+            var problem = Problems.fromThrowable(e);
+            ClusterOracle.check(
+                    problem.getReason() != ErrorReason.ERROR_REASON_INTERNAL,
+                    "%s fails with %s",
+                    method.getFullMethodName(),
+                    e);
+            onFailure.accept(problem);
+            return Optional.empty();
+        }
+    }
+
+    Channel channel() {
+        return SimChannel.toClientPort(cluster, cluster.anyNode(random));
+    }
+
+    void pause(long microsMax) {
+        cluster.clients.sleep(random.nextLong(microsMax / 10, microsMax));
+    }
+}
