@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node with `http.tls`.
 @Tag("long")
@@ -139,6 +141,7 @@ class HttpsTest {
         try (var node = start(setup("on"))) {
             var token = "Bearer " + METRICS_TOKEN;
             assertAnswer(200, "weirlog_version", ask(token, https("/metrics")));
+            assertAnswer(400, "this port speaks TLS", ask(token, plain("/metrics")));
             assertAnswer(401, "LOGIN_REFUSED", ask(token, https("/v1/")));
             assertAnswer(401, "LOGIN_REFUSED", ask(token, post("/v1/ClusterService/CheckHealth", "{}")));
             try (var client = WeirlogClient.builder()
@@ -155,6 +158,27 @@ class HttpsTest {
             Await.await(
                     "the new token", () -> ask(token + "-2", https("/metrics")).statusCode() == 200);
             assertAnswer(401, "LOGIN_REFUSED", ask(token, https("/metrics")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"on", "observe"})
+    void theMetricsTokenAloneMayScrapeInPlaintext(String authMode) throws Exception {
+        var setup = setup(authMode)
+                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
+                .with(ConfigKeys.HTTP_METRICS_PLAINTEXT, "true");
+        try (var _ = start(setup)) {
+            var token = "Bearer " + METRICS_TOKEN;
+            assertAnswer(200, "weirlog_version", ask(token, plain("/metrics")));
+            assertAnswer(400, "this port speaks TLS", ask(anybody, plain("/metrics")));
+            for (var other : List.of(ADMIN, token + "x", "Basic !")) {
+                assertAnswer(400, "this port speaks TLS", ask(other, plain("/metrics")));
+            }
+            for (var path : List.of("/console/", "/v1/topics", "/metrics/")) {
+                assertAnswer(400, "this port speaks TLS", ask(token, plain(path)));
+            }
+            assertAnswer(403, "demands a client certificate", ask(token, https("/metrics")));
+            assertAnswer(200, "reason=\"plaintext\"} 7.0", ask(token, plain("/metrics")));
         }
     }
 

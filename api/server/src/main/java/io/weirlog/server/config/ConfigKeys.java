@@ -80,6 +80,11 @@ public final class ConfigKeys {
             "false",
             "Whether http.port uses TLS, with the certificates and settings of tls.mode. /healthz and /readyz also"
                     + " answer without TLS.");
+    public static final ConfigKey<Boolean> HTTP_METRICS_PLAINTEXT = key(
+            "http.metrics.plaintext",
+            ConfigTypes.trueOrFalse(),
+            "false",
+            "With http.tls: whether the token in auth.metrics.token.file also reads /metrics without TLS.");
     public static final ConfigKey<Boolean> HTTP_RECORDS_ENABLE = key(
             "http.records.enable",
             ConfigTypes.trueOrFalse(),

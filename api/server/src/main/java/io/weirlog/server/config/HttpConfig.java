@@ -10,8 +10,14 @@ import java.util.Set;
 /// @param console whether a broker serves the console, if the port is as secure as the others
 /// @param maskedFields of records, whose values nobody is shown over HTTP
 /// @param metricsTokenFile contains a token that reads `/metrics` and nothing else
+/// @param plaintextMetrics whether that token needs no TLS
 public record HttpConfig(
-        boolean tls, Records records, boolean console, Set<String> maskedFields, Optional<Path> metricsTokenFile) {
+        boolean tls,
+        Records records,
+        boolean console,
+        Set<String> maskedFields,
+        Optional<Path> metricsTokenFile,
+        boolean plaintextMetrics) {
 
     public HttpConfig {
         maskedFields = Set.copyOf(maskedFields);

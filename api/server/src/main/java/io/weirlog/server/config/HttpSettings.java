@@ -23,6 +23,13 @@ final class HttpSettings {
                     ConfigKeys.HTTP_TLS,
                     "uses the node's certificates, but tls.mode is off: set tls.mode, or leave it false"));
         }
+        if (value(settings, ConfigKeys.HTTP_METRICS_PLAINTEXT)
+                && optional(settings, ConfigKeys.AUTH_METRICS_TOKEN_FILE).isEmpty()) {
+            return List.of(problem(
+                    settings,
+                    ConfigKeys.HTTP_METRICS_PLAINTEXT,
+                    "admits only the metrics token: set auth.metrics.token.file, or leave it false"));
+        }
         if (tls || mode != TlsMode.ON) {
             return List.of();
         }
@@ -41,7 +48,8 @@ final class HttpSettings {
                 records(settings),
                 value(settings, ConfigKeys.CONSOLE_ENABLE),
                 optional(settings, ConfigKeys.HTTP_RECORDS_MASK).orElse(Set.of()),
-                optional(settings, ConfigKeys.AUTH_METRICS_TOKEN_FILE));
+                optional(settings, ConfigKeys.AUTH_METRICS_TOKEN_FILE),
+                value(settings, ConfigKeys.HTTP_METRICS_PLAINTEXT));
     }
 
     private static HttpConfig.Records records(Map<String, Setting> settings) {

@@ -12,8 +12,18 @@ import java.util.function.Supplier;
 
 /// Checks the login of a request when its head has arrived. Logins may take long, so they run on `executor`.
 ///
+/// @param plaintextMetrics `http.metrics.plaintext`
 /// @param access empty while the node starts
-public record HttpLogins(AuthMode mode, Supplier<Optional<AccessControl>> access) {
+public record HttpLogins(AuthMode mode, boolean plaintextMetrics, Supplier<Optional<AccessControl>> access) {
+    /// Whether a scrape may do without TLS. Only the metrics token may, because its theft exposes nothing else.
+    boolean admitsPlaintextScrape(HttpCall head) {
+        return plaintextMetrics
+                && !head.peer().usesTls()
+                && access.get()
+                        .filter(control -> control.isMetricsToken(head.authorization()))
+                        .isPresent();
+    }
+
     CompletableFuture<Admission> scrape(HttpCall head, Executor executor) {
         return mode == AuthMode.OFF
                 ? open()

@@ -122,11 +122,13 @@ public final class HttpPort implements AutoCloseable {
 
         @Override
         public CompletableFuture<Entry> enter(HttpCall head) {
-            var insecure = https.filter(_ -> !PROBES.contains(head.path())).flatMap(gate -> gate.refusal(head.peer()));
+            boolean scrape = head.path().equals("/metrics");
+            boolean exempt = scrape ? logins.admitsPlaintextScrape(head) : PROBES.contains(head.path());
+            var insecure = https.filter(_ -> !exempt).flatMap(gate -> gate.refusal(head.peer()));
             if (insecure.isPresent()) {
                 return CompletableFuture.completedFuture(new Refusal(insecure.get()));
             }
-            if (head.path().equals("/metrics")) {
+            if (scrape) {
                 return logins.scrape(head, executor).thenApply(Routes::scrapeEntry);
             }
             var asked = apiAt(head.path());

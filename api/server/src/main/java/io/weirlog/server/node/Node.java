@@ -215,7 +215,10 @@ public final class Node implements AutoCloseable {
                     address,
                     meters,
                     () -> readiness.get().state(),
-                    new HttpLogins(config.network().auth().mode(), access::get),
+                    new HttpLogins(
+                            config.network().auth().mode(),
+                            config.network().http().plaintextMetrics(),
+                            access::get),
                     config.network().http().tls() ? tls.httpPort() : Optional.empty()));
             LOG.info("metrics and probes are at {}", httpAddress(host, opened));
             return Optional.of(opened);

@@ -26,6 +26,9 @@ public final class TokenFiles implements AutoCloseable {
     /// No header could carry a longer token.
     private static final int FILE_BYTES_MAX = 64 * 1024;
 
+    /// No token has this hash, because it is too short.
+    private static final SecretBytes NO_TOKEN = SecretBytes.of(new byte[1]);
+
     private static final long RELOAD_MILLIS = 1_000;
 
     private final Optional<TokenFile> admin;
@@ -117,7 +120,13 @@ public final class TokenFiles implements AutoCloseable {
         TokenFile(ConfigKey<Path> key, Path path) throws IOException {
             this.path = path;
             this.name = path + " (" + key.name() + ")";
-            this.hash = read();
+            // The chart's job may deliver the metrics token after the start, and monitoring must not stop a node.
+            if (key.equals(ConfigKeys.AUTH_METRICS_TOKEN_FILE) && Files.notExists(path)) {
+                LOG.warn("{} does not exist: the node has no metrics token until it does", name);
+                this.hash = NO_TOKEN;
+            } else {
+                this.hash = read();
+            }
         }
 
         private SecretBytes read() throws IOException {
@@ -138,6 +147,9 @@ public final class TokenFiles implements AutoCloseable {
         SecretBytes readAgain() {
             if (Files.exists(path) && !Files.isRegularFile(path)) {
                 return hash; // A pipe delivers its token once.
+            }
+            if (hash.equals(NO_TOKEN) && Files.notExists(path)) {
+                return hash; // The start has logged this.
             }
             try {
                 var read = read();

@@ -276,6 +276,10 @@ class NodeConfigLoaderTest {
                 List.of("http.tls: uses the node's certificates, but tls.mode is off: set tls.mode, or leave it false"
                         + " (flag -c)"),
                 problems(sources(List.of(new Flag("http.tls", "true", "-c")))));
+        assertEquals(
+                List.of("http.metrics.plaintext: admits only the metrics token: set auth.metrics.token.file, or leave"
+                        + " it false (flag -c)"),
+                problems(sources(List.of(new Flag("http.metrics.plaintext", "true", "-c")))));
         var file = file("""
             tls.mode: on
             tls.certificate: c
@@ -484,6 +488,6 @@ class NodeConfigLoaderTest {
                 Optional.empty(),
                 Optional.empty(),
                 open,
-                new HttpConfig(false, HttpConfig.Records.NONE, true, Set.of(), Optional.empty()));
+                new HttpConfig(false, HttpConfig.Records.NONE, true, Set.of(), Optional.empty(), false));
     }
 }

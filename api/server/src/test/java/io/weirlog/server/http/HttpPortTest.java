@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class HttpPortTest {
-    static final HttpLogins NO_LOGINS = new HttpLogins(AuthMode.OFF, Optional::empty);
+    static final HttpLogins NO_LOGINS = new HttpLogins(AuthMode.OFF, false, Optional::empty);
 
     private final AtomicReference<Readiness.State> state =
             new AtomicReference<>(new Readiness.State.NotReady("recovering 3 of 7 partitions"));

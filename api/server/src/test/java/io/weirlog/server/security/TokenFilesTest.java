@@ -71,6 +71,20 @@ class TokenFilesTest {
     }
 
     @Test
+    void onlyTheMetricsTokenMayArriveAfterTheStart() throws Exception {
+        var late = Optional.of(folder.resolve("late"));
+        assertThrows(NodeStartException.class, () -> TokenFiles.open(late, Optional.empty()));
+        try (var tokens = TokenFiles.open(write("admin", FIRST), late)) {
+            tokens.reload();
+            assertFalse(tokens.isMetricsToken(""));
+            assertFalse(tokens.isMetricsToken(SECOND));
+            write("late", SECOND);
+            tokens.reload();
+            assertTrue(tokens.isMetricsToken(SECOND));
+        }
+    }
+
+    @Test
     void aNodeDoesNotStartWithOneTokenForBoth() {
         var refused = assertThrows(
                 NodeStartException.class, () -> TokenFiles.open(write("admin", FIRST), write("metrics", FIRST)));

@@ -129,7 +129,7 @@ public final class AccessControl implements AutoCloseable {
         return admission(client, authorization, RequiredPermission.cluster(Operation.DESCRIBE));
     }
 
-    private boolean isMetricsToken(Optional<String> authorization) {
+    public boolean isMetricsToken(Optional<String> authorization) {
         try {
             return Credentials.of(authorization).orElse(null) instanceof Credentials.Bearer(var token)
                     && tokens.isMetricsToken(token);
