@@ -23,7 +23,12 @@ public final class AccessCommands {
             name = "token",
             description = "Create, list and revoke login tokens for programs.",
             synopsisSubcommandLabel = "COMMAND",
-            subcommands = {TokenCreateCommand.class, TokenListCommand.class, TokenRevokeCommand.class})
+            subcommands = {
+                TokenCreateCommand.class,
+                TokenListCommand.class,
+                TokenRevokeCommand.class,
+                TokenFillSecretCommand.class
+            })
     public static final class TokenCommand {}
 
     @Command(

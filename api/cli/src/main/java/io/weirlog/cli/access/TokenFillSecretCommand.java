@@ -1,0 +1,101 @@
+package io.weirlog.cli.access;
+
+import io.weirlog.cli.support.BaseCommand;
+import io.weirlog.cli.support.CommandFailed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The chart's job runs this command, because the image has no `kubectl`.
+@Command(
+        name = "fill-secret",
+        description = {
+            "Put a random token into a Kubernetes secret that has none.",
+            "The Helm chart runs this in a pod, for the metrics token. It needs the rights to get and patch the secret."
+        })
+final class TokenFillSecretCommand extends BaseCommand {
+    private static final int TOKEN_BYTES = 32;
+    private static final int ATTEMPTS_MAX = 5;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    @Parameters(index = "0", paramLabel = "SECRET", description = "An existing secret. Its key 'token' is filled.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "NAMESPACE",
+            description = "Its namespace. The secrets of that name in further namespaces get the same token.")
+    private List<String> namespaces = List.of();
+
+    @Option(
+            names = "--api-host",
+            paramLabel = "HOST",
+            defaultValue = "${env:KUBERNETES_SERVICE_HOST:-}",
+            description = "The API server; default KUBERNETES_SERVICE_HOST.")
+    private String host = "";
+
+    @Option(
+            names = "--api-port",
+            paramLabel = "PORT",
+            defaultValue = "${env:KUBERNETES_SERVICE_PORT:-443}",
+            description = "Its port; default KUBERNETES_SERVICE_PORT, or 443.")
+    private int port;
+
+    @Option(
+            names = "--service-account",
+            paramLabel = "FOLDER",
+            description = "The directory with the files token and ca.crt; default: that of the pod.")
+    private Path account = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+
+    @Override
+    public Integer call() throws CommandFailed, IOException, InterruptedException {
+        if (host.isEmpty()) {
+            throw usageError("the API server is unknown: run this in a pod, or give --api-host");
+        }
+        for (var word : Stream.concat(Stream.of(name), namespaces.stream()).toList()) {
+            if (!word.matches("[a-z0-9][a-z0-9.-]*")) {
+                throw usageError("'" + word + "' is not a valid name in Kubernetes");
+            }
+        }
+        try (var secrets = new KubernetesSecrets(host, port, account)) {
+            var token = update(secrets, namespaces.getFirst(), stored -> stored.isEmpty() ? randomToken() : stored);
+            for (var namespace : namespaces.subList(1, namespaces.size())) {
+                update(secrets, namespace, _ -> token);
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    /// Returns the token that the secret holds afterwards. Two jobs at once agree, because only one write succeeds.
+    private String update(KubernetesSecrets secrets, String namespace, UnaryOperator<String> wanted)
+            throws CommandFailed, InterruptedException {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            var secret = secrets.read(namespace, name);
+            var token = wanted.apply(secret.token());
+            boolean kept = token.equals(secret.token());
+            if (kept || secrets.replaceToken(secret, token)) {
+                streams().out().println((kept ? "kept" : "stored") + " the token of " + namespace + "/" + name);
+                return token;
+            }
+        }
+        throw new CommandFailed("another program keeps changing the secret " + namespace + "/" + name);
+    }
+
+    private static String randomToken() {
+        var bytes = new byte[TOKEN_BYTES];
+        RANDOM.nextBytes(bytes);
+        return Base64.getEncoder()
+                .encodeToString(HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII));
+    }
+}
