@@ -5,9 +5,9 @@
 auth:
   enabled: true
 
-# Takes effect with tls.enabled.
+# Takes effect with tls.enabled. With true instead, the chart refuses a ServiceMonitor that cannot use HTTPS.
 tls:
-  http: true
+  http: auto
 
 antiAffinity: hard
 

@@ -195,7 +195,7 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # Only for rack.lookup: the right to read the labels of machines.
+  # The rights of rack.lookup to read the labels of machines, and of the job that fills the secret NAME-metrics.
   create: true
 
 networkPolicy:
@@ -211,6 +211,7 @@ tls:
   # To switch TLS on where a release runs, upgrade with allow, then prefer, then on: see docs/kubernetes.md.
   mode: "on"
   # TLS on the port for metrics and the console too. Without it a cluster with TLS has no console.
+  # If the ServiceMonitor cannot use HTTPS, true fails, and auto lets it read /metrics without TLS.
   http: false
   # With tls.crt, tls.key and ca.crt. The certificate is for the names of the services, *.NAME-nodes.NAMESPACE.svc.DOMAIN
   # and 127.0.0.1, and is marked as a node's: by the URI urn:weirlog:node unless config has tls.node.identity.
@@ -243,11 +244,13 @@ auth:
   # observe: everything is allowed, and what would be refused is recorded. The step before `on` in a cluster that runs.
   mode: "on"
   # Secrets of your own, each with its token under the key `token`. Tools that only render the chart, such as Argo CD,
-  # need both: otherwise each rendering has new tokens.
+  # need the first: otherwise each rendering has new tokens.
   existingSecret: ""
   existingMetricsSecret: ""
 
 metrics:
+  # With tls.http, the metrics token also reads /metrics without TLS. This is for scrapers of your own.
+  plaintext: false
   serviceMonitor:
     enabled: false
     namespace: ""

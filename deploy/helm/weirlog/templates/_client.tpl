@@ -4,11 +4,16 @@ The pod of a command that is a client of the cluster. Given:
   name      of the container
   command   a list
   env       variables besides those that every client needs
+  serviceAccount  only for a client of Kubernetes, which gets no certificate or token of the cluster
 */}}
 {{- define "weirlog.clientPod" -}}
 {{- $values := .root.Values -}}
+{{- $tls := and (not .serviceAccount) (include "weirlog.commandsUseTls" .root) -}}
 restartPolicy: Never
-automountServiceAccountToken: false
+{{- with .serviceAccount }}
+serviceAccountName: {{ . }}
+{{- end }}
+automountServiceAccountToken: {{ not (empty .serviceAccount) }}
 enableServiceLinks: false
 {{- with $values.image.pullSecrets }}
 imagePullSecrets:
@@ -30,10 +35,10 @@ containers:
       - name: {{ $name }}
         value: {{ $value | quote }}
       {{- end }}
-      {{- if include "weirlog.commandsUseTls" .root }}
+      {{- if $tls }}
       {{- include "weirlog.tlsEnv" .root | nindent 6 }}
       {{- end }}
-      {{- if (include "weirlog.auth" .root | fromJson).enabled }}
+      {{- if and (not .serviceAccount) (include "weirlog.auth" .root | fromJson).enabled }}
       {{- include "weirlog.authEnv" .root | nindent 6 }}
       {{- end }}
     resources:
@@ -43,14 +48,14 @@ containers:
       {{- toYaml $values.containerSecurityContext | nindent 6 }}
     volumeMounts:
       - {name: tmp, mountPath: /tmp}
-      {{- if include "weirlog.commandsUseTls" .root }}
+      {{- if $tls }}
       {{- include "weirlog.tlsMounts" .root | nindent 6 }}
       {{- end }}
 volumes:
   - name: tmp
     emptyDir:
       sizeLimit: 64Mi
-  {{- if include "weirlog.commandsUseTls" .root }}
+  {{- if $tls }}
   {{- include "weirlog.tlsVolumes" .root | nindent 2 }}
   {{- end }}
 {{- end -}}

@@ -122,9 +122,9 @@ ipFamilies: {{ toJson . }}
 {{- if lt (int .Values.terminationGracePeriodSeconds) (int $least) -}}
 {{- fail (printf "terminationGracePeriodSeconds is %d, but draining may take %d s (drain.waitSeconds + drain.timeoutSeconds + shutdown.grace + 20): raise it, or lower those" (int .Values.terminationGracePeriodSeconds) (int $least)) -}}
 {{- end -}}
-{{- range $key := list "node.id" "roles" "cluster.id" "controller.quorum" "data.dir" "data.dirs" "client.host" "client.port" "client.advertised.host" "internal.host" "internal.port" "internal.advertised.host" "raft.port" "http.port" "http.tls" "kafka.port" "kafka.advertised.host" "kafka.advertised.port" "kafka.external.port" "kafka.external.advertised.host" "kafka.external.advertised.port" "broker.rack" "tls.mode" "tls.certificate" "tls.key" "tls.ca" "tls.client.auth" "tls.min.version" "auth.mode" "auth.admin.token.file" "auth.metrics.token.file" -}}
+{{- range $key := list "node.id" "roles" "cluster.id" "controller.quorum" "data.dir" "data.dirs" "client.host" "client.port" "client.advertised.host" "internal.host" "internal.port" "internal.advertised.host" "raft.port" "http.port" "http.tls" "http.metrics.plaintext" "kafka.port" "kafka.advertised.host" "kafka.advertised.port" "kafka.external.port" "kafka.external.advertised.host" "kafka.external.advertised.port" "broker.rack" "tls.mode" "tls.certificate" "tls.key" "tls.ca" "tls.client.auth" "tls.min.version" "auth.mode" "auth.admin.token.file" "auth.metrics.token.file" -}}
 {{- if hasKey $.Values.config $key -}}
-{{- fail (printf "config.%s is set by the chart: use clusterId, listeners, service, kafka, persistence, rack, controllers, tls or auth instead" $key) -}}
+{{- fail (printf "config.%s is set by the chart: use clusterId, listeners, service, kafka, persistence, rack, controllers, metrics, tls or auth instead" $key) -}}
 {{- end -}}
 {{- end -}}
 {{- include "weirlog.checkKafka" . -}}

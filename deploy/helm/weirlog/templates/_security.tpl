@@ -8,6 +8,11 @@ these have their defaults here too.
 {{- if regexMatch "^v?0[.][12]([^0-9]|$)" (toString .Values.image.tag) }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" for an image that has neither http.metrics.plaintext nor `weirlog token fill-secret`. */}}
+{{- define "weirlog.isImageBefore04" -}}
+{{- if regexMatch "^v?0[.][123]([^0-9]|$)" (toString .Values.image.tag) }}true{{ end -}}
+{{- end -}}
+
 {{- define "weirlog.tlsMode" -}}
 {{- ternary (dig "mode" "on" .Values.tls) "off" .Values.tls.enabled -}}
 {{- end -}}
@@ -15,10 +20,6 @@ these have their defaults here too.
 {{/* "true" if commands use TLS. With `allow`, some nodes may not accept it yet, or not any more. */}}
 {{- define "weirlog.commandsUseTls" -}}
 {{- if has (include "weirlog.tlsMode" .) (list "prefer" "on") }}true{{ end -}}
-{{- end -}}
-
-{{- define "weirlog.httpScheme" -}}
-{{- if and .Values.tls.enabled .Values.tls.http (not (include "weirlog.isOlderImage" .)) }}https{{ else }}http{{ end -}}
 {{- end -}}
 
 {{- define "weirlog.tlsSecret" -}}
@@ -64,6 +65,10 @@ these have their defaults here too.
 {{- if eq (include "weirlog.httpScheme" .) "https" }}
 - name: WEIRLOG_HTTP_TLS
   value: "true"
+{{- if include "weirlog.needsPlaintextMetrics" . }}
+- name: WEIRLOG_HTTP_METRICS_PLAINTEXT
+  value: "true"
+{{- end }}
 {{- end }}
 {{- end -}}
 
@@ -176,13 +181,5 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
 {{- fail "give tls.authorities.configMap or tls.authorities.secret, not both" -}}
 {{- end -}}
 {{- end -}}
-{{- $monitor := .Values.metrics.serviceMonitor -}}
-{{- if and $monitor.enabled (eq (include "weirlog.httpScheme" .) "https") -}}
-{{- if and (eq .Values.tls.clientAuth "required") (not $monitor.clientCertificateSecret) -}}
-{{- fail "with tls.http and tls.clientAuth=required Prometheus needs a client certificate: set metrics.serviceMonitor.clientCertificateSecret" -}}
-{{- end -}}
-{{- if and (ne (default .Release.Namespace $monitor.namespace) .Release.Namespace) (not (include "weirlog.authorities" . | fromJson).separate) -}}
-{{- fail (printf "with tls.http Prometheus needs the authority's certificate in the namespace %s: put it into a ConfigMap of the same name in both namespaces, and name that in tls.authorities.configMap" $monitor.namespace) -}}
-{{- end -}}
-{{- end -}}
+{{- include "weirlog.checkMetrics" . -}}
 {{- end -}}

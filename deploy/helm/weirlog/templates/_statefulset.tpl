@@ -47,7 +47,7 @@ spec:
         checksum/config: {{ include "weirlog.files" $root | sha256sum }}
         {{- if not (include "weirlog.isOlderImage" $root) }}
         # The ServiceMonitor reads each pod by its own scheme, which differs while pods restart with another tls.http.
-        weirlog.io/metrics: {{ include "weirlog.httpScheme" $root }}
+        weirlog.io/metrics: {{ include "weirlog.monitorScheme" $root }}
         {{- end }}
         {{- with $values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -241,6 +241,10 @@ spec:
           secret:
             secretName: {{ . }}
             items: [{key: token, path: token}]
+            {{- if include "weirlog.hasTokenJob" $root }}
+            # Nodes do not wait for the job, which may be unable to reach Kubernetes.
+            optional: true
+            {{- end }}
         {{- end }}
         {{- with $archive.existingSecret }}
         - name: archive-credentials

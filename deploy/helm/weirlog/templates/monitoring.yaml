@@ -10,7 +10,7 @@
 {{- end -}}
 {{- with .Values.metrics.serviceMonitor }}
 {{- if .enabled }}
-{{- $scheme := include "weirlog.httpScheme" $ }}
+{{- $scheme := include "weirlog.monitorScheme" $ }}
 {{- $token := include "weirlog.metricsSecret" $ }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -35,6 +35,9 @@ spec:
       path: /metrics
       interval: {{ .interval }}
       scrapeTimeout: {{ .scrapeTimeout }}
+      {{- with include "weirlog.monitorWarning" $ }}
+      # {{ . }}
+      {{- end }}
       scheme: {{ $scheme }}
       {{- if eq $scheme "https" }}
       tlsConfig:

@@ -1,11 +1,11 @@
-{{/* A secret with a random token, which stays the same at upgrades. Given: root, name, namespaces. */}}
+{{/* A secret with a random token, which stays the same at upgrades. Given: root, name, namespaces, filledByJob. */}}
 {{- define "weirlog.tokenSecret" -}}
 {{- $name := .name }}
 {{- $namespaces := .namespaces }}
 {{- with .root }}
 {{- $before := lookup "v1" "Secret" .Release.Namespace $name }}
 {{- $token := dig "data" "token" (randAlphaNum 48 | b64enc) $before }}
-{{- range uniq $namespaces }}
+{{- range $namespaces }}
 ---
 apiVersion: v1
 kind: Secret
@@ -17,8 +17,10 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
 type: Opaque
+{{- if not $.filledByJob }}
 data:
   token: {{ $token }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -28,8 +30,9 @@ data:
 {{- include "weirlog.tokenSecret" (dict "root" . "name" (include "weirlog.authSecret" .) "namespaces" $here) }}
 {{- end }}
 {{- if and (include "weirlog.metricsSecret" .) (not $auth.existingMetricsSecret) }}
-{{- /* A ServiceMonitor can name only secrets of its own namespace. */}}
-{{- $monitor := .Values.metrics.serviceMonitor }}
-{{- $namespaces := ternary (append $here $monitor.namespace | compact) $here $monitor.enabled }}
-{{- include "weirlog.tokenSecret" (dict "root" . "name" (include "weirlog.metricsSecret" .) "namespaces" $namespaces) }}
+{{- include "weirlog.tokenSecret" (dict
+      "root" .
+      "name" (include "weirlog.metricsSecret" .)
+      "namespaces" (include "weirlog.metricsNamespaces" . | fromJsonArray)
+      "filledByJob" (include "weirlog.hasTokenJob" .)) }}
 {{- end }}

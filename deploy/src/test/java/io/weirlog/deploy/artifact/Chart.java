@@ -34,13 +34,14 @@ record Chart(List<JsonObject> documents) {
             "lookup \"v1\" \"ConfigMap\" .Release.Namespace (include \"weirlog.fullname\" .)";
 
     static final String STATEFUL_SET = "lookup \"apps/v1\" \"StatefulSet\" .root.Release.Namespace .name";
-    private static final String ADMIN_SECRET = "lookup \"v1\" \"Secret\" .Release.Namespace $name";
+    static final String SECRET = "lookup \"v1\" \"Secret\" .Release.Namespace $name";
+    static final String ALL_SECRETS = "lookup \"v1\" \"Secret\" .Release.Namespace \"\"";
     private static final Path INSTALLED = temporary();
 
     private static Path temporary() {
         try {
             var folder = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "chart");
-            return copy(folder, Map.of(CONFIGURATION, "dict", STATEFUL_SET, "dict"));
+            return copy(folder, Map.of());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -51,11 +52,17 @@ record Chart(List<JsonObject> documents) {
     ///
     /// @param replaced texts to replace, each of which must be there: what asks the cluster by what it would answer
     static Path copy(Path folder, Map<String, String> replaced) throws IOException {
+        return copy(FOLDER, folder, replaced);
+    }
+
+    /// The same for the chart in `source`, which may be that of a release.
+    static Path copy(Path source, Path folder, Map<String, String> replaced) throws IOException {
         var replacements = new TreeMap<>(replaced);
         replacements.put("helm.sh/hook: ", "weirlog.test/hook: ");
-        replacements.put(ADMIN_SECRET, "dict");
         var missing = new TreeSet<>(replacements.keySet());
-        try (var files = Files.walk(FOLDER, FileVisitOption.FOLLOW_LINKS)) {
+        List.of(CONFIGURATION, STATEFUL_SET, SECRET, ALL_SECRETS)
+                .forEach(lookup -> replacements.putIfAbsent(lookup, "dict"));
+        try (var files = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
             for (var file : files.filter(Files::isRegularFile).toList()) {
                 var text = Files.readString(file);
                 for (var replacement : replacements.entrySet()) {
@@ -65,7 +72,7 @@ record Chart(List<JsonObject> documents) {
                     }
                 }
                 assertFalse(text.contains("lookup \""), () -> file + " asks the cluster in another way");
-                var to = folder.resolve(FOLDER.relativize(file).toString());
+                var to = folder.resolve(source.relativize(file).toString());
                 Files.createDirectories(to.getParent());
                 Files.writeString(to, text);
             }
@@ -80,10 +87,8 @@ record Chart(List<JsonObject> documents) {
     }
 
     /// @param name of a file of values in the chart's folder, as for `helm -f`
-    static Chart renderFile(String name) {
-        var template = new Helm(INSTALLED).template().withName(RELEASE).withNamespace(NAMESPACE);
-        var text = template.withValuesFile(FOLDER.resolve(name)).call();
-        return new Chart(Documents.yaml(text));
+    static Chart renderFile(String name, String... values) {
+        return new Chart(Documents.yaml(text(INSTALLED, List.of(FOLDER.resolve(name)), values)));
     }
 
     static String text(String... values) {
@@ -92,12 +97,24 @@ record Chart(List<JsonObject> documents) {
 
     /// @param copy of the chart
     static String text(Path copy, String... values) {
+        return text(copy, List.of(), values);
+    }
+
+    /// @param files of values, as for `helm -f`
+    static String text(Path copy, List<Path> files, String... values) {
         var template = new Helm(copy).template().withName(RELEASE).withNamespace(NAMESPACE);
+        files.forEach(template::withValuesFile);
         for (var value : values) {
             var equals = value.indexOf('=');
             template.set(value.substring(0, equals), value.substring(equals + 1));
         }
         return template.call();
+    }
+
+    List<JsonObject> all(String kind) {
+        return documents.stream()
+                .filter(one -> Documents.string(one, "kind").equals(kind))
+                .toList();
     }
 
     /// The one manifest of a kind and name.
@@ -106,8 +123,7 @@ record Chart(List<JsonObject> documents) {
     }
 
     Optional<JsonObject> find(String kind, String name) {
-        return documents.stream()
-                .filter(one -> Documents.string(one, "kind").equals(kind))
+        return all(kind).stream()
                 .filter(one -> Documents.string(one, "metadata.name").equals(name))
                 .findFirst();
     }

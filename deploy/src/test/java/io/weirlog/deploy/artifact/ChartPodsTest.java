@@ -140,6 +140,7 @@ class ChartPodsTest {
                     "tls.enabled=true",
                     "tls.mode=" + mode.value(),
                     "tls.http=true",
+                    "metrics.plaintext=true",
                     "tls.existingSecret=mine",
                     "auth.enabled=true");
             var network = config(chart, brokers(chart), 0, "").network();
@@ -148,6 +149,7 @@ class ChartPodsTest {
                     Path.of("/etc/weirlog-tls/ca.crt"),
                     network.tls().orElseThrow().files().authorities());
             assertTrue(network.http().tls());
+            assertTrue(network.http().plaintextMetrics());
             assertTrue(network.http().metricsTokenFile().isPresent());
         }
     }

@@ -23,6 +23,12 @@ class ChartSecurityTest {
     private static final String ISSUER =
             "tls.enabled=true tls.certManager.enabled=true tls.certManager.issuerRef.name=ca ";
     private static final String MONITORED = "auth.enabled=true metrics.serviceMonitor.enabled=true ";
+    private static final String PLAINTEXT = "WEIRLOG_HTTP_METRICS_PLAINTEXT";
+
+    private static Chart production(String values) {
+        return Chart.renderFile(
+                "values-production.yaml", (ISSUER + MONITORED + values).strip().split(" ", -1));
+    }
 
     private static Chart render(String values) {
         var chart = Chart.render(values.strip().split(" ", -1));
@@ -104,10 +110,11 @@ class ChartSecurityTest {
 
     @Test
     void prometheusValidatesTheCertificateAndFollowsEachPodThroughASwitch() {
-        var production = Documents.yaml(Chart.FOLDER.resolve("values-production.yaml"));
-        assertTrue(Documents.at(production, "tls.http").getAsBoolean());
         var secured = render(ISSUER + MONITORED + "tls.http=true");
         assertEquals("true", variables(brokers(secured)).get("WEIRLOG_HTTP_TLS"));
+        assertEquals(variables(brokers(secured)), variables(brokers(production(""))));
+        assertEquals(endpoint(secured), endpoint(production("")));
+        assertFalse(variables(brokers(secured)).containsKey(PLAINTEXT));
         assertEquals("weirlog-tls", Documents.string(endpoint(secured), "tlsConfig.ca.secret.name"));
         assertTrue(Documents.strings(secured.get("Certificate", "weirlog"), "spec.dnsNames")
                 .contains(Documents.string(endpoint(secured), "tlsConfig.serverName")));
@@ -125,6 +132,41 @@ class ChartSecurityTest {
         }
         assertEquals(Optional.of("http"), scheme(older, older));
         assertEquals(Optional.empty(), scheme(secured, older));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        tls.clientAuth=required                | metrics.serviceMonitor.clientCertificateSecret
+        metrics.serviceMonitor.namespace=other | tls.authorities.configMap
+        """)
+    void aMonitorThatCannotUseHttpsReadsOnlyTheMetricsWithoutIt(String obstacle, String remedy) {
+        var chart = production(obstacle);
+        assertEquals("true", variables(brokers(chart)).get("WEIRLOG_HTTP_TLS"));
+        assertEquals("true", variables(brokers(chart)).get(PLAINTEXT));
+        assertEquals(Optional.of("http"), scheme(chart, chart));
+        assertEquals("weirlog-metrics", Documents.string(endpoint(chart), "authorization.credentials.name"));
+        var text = Chart.text((ISSUER + MONITORED + "tls.http=auto " + obstacle).split(" ", -1));
+        assertTrue(Documents.match("WARNING: (.*)", text).contains(remedy));
+        assertThrows(IllegalStateException.class, () -> production(obstacle + " tls.http=true"));
+
+        var mended = production(obstacle + " " + remedy + "=mine");
+        assertFalse(variables(brokers(mended)).containsKey(PLAINTEXT));
+        assertEquals(Optional.of("https"), scheme(mended, mended));
+        assertEquals(Optional.of("http"), scheme(mended, chart));
+
+        for (var unable : List.of("image.tag=0.3.0", "image.tag=0.2.0", "auth.enabled=false")) {
+            var plain = production(obstacle + " " + unable);
+            assertFalse(variables(brokers(plain)).containsKey(PLAINTEXT), unable);
+            assertFalse(variables(brokers(plain)).containsKey("WEIRLOG_HTTP_TLS"), unable);
+            assertEquals(Optional.of("http"), scheme(plain, plain));
+        }
+    }
+
+    @Test
+    void theMonitorKeepsHttpsBesideOtherScrapersWithoutIt() {
+        var chart = production("metrics.plaintext=true");
+        assertEquals("true", variables(brokers(chart)).get(PLAINTEXT));
+        assertEquals(Optional.of("https"), scheme(chart, chart));
     }
 
     /// Pods of the chart's former version accept only the default mark, and share the certificate with the new ones.
@@ -199,6 +241,8 @@ class ChartSecurityTest {
     @CsvSource(delimiter = '|', textBlock = """
         tls.http=true tls.clientAuth=required                    | clientCertificateSecret
         tls.http=true metrics.serviceMonitor.namespace=other     | tls.authorities
+        tls.http=true metrics.plaintext=true image.tag=0.3.0     | metrics.plaintext needs
+        tls.http=true metrics.plaintext=true auth.enabled=false  | metrics.plaintext needs
         tls.authorities.secret=a tls.authorities.configMap=b     | not both
         config.tls\\.node\\.identity=cn:node                     | no common name
         tls.mode=allow image.tag=0.2.0                           | tls.mode

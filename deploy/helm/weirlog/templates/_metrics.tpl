@@ -1,0 +1,69 @@
+{{/* The scheme of the HTTP port, and how scrapers read its metrics. */}}
+
+{{- define "weirlog.wantsHttps" -}}
+{{- if and .Values.tls.enabled .Values.tls.http (not (include "weirlog.isOlderImage" .)) }}true{{ end -}}
+{{- end -}}
+
+{{/* The reason why the ServiceMonitor cannot use the wanted HTTPS, with its remedy; empty if there is none. */}}
+{{- define "weirlog.monitorObstacle" -}}
+{{- $monitor := .Values.metrics.serviceMonitor -}}
+{{- if and $monitor.enabled (include "weirlog.wantsHttps" .) -}}
+{{- if and (eq .Values.tls.clientAuth "required") (not $monitor.clientCertificateSecret) -}}
+with tls.http and tls.clientAuth=required Prometheus needs a client certificate: set metrics.serviceMonitor.clientCertificateSecret
+{{- else if and (ne (default .Release.Namespace $monitor.namespace) .Release.Namespace) (not (include "weirlog.authorities" . | fromJson).separate) -}}
+with tls.http Prometheus needs the authority's certificate in the namespace {{ $monitor.namespace }}: put it into a ConfigMap of the same name in both namespaces, and name that in tls.authorities.configMap
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "weirlog.needsPlaintextMetrics" -}}
+{{- if and (include "weirlog.wantsHttps" .) (or .Values.metrics.plaintext (include "weirlog.monitorObstacle" .)) }}true{{ end -}}
+{{- end -}}
+
+{{/* Nodes serve plaintext metrics beside HTTPS only from 0.4 on, and only to the metrics token. */}}
+{{- define "weirlog.httpScheme" -}}
+{{- $servesBoth := and (include "weirlog.metricsSecret" .) (not (include "weirlog.isImageBefore04" .)) -}}
+{{- if and (include "weirlog.wantsHttps" .) (or $servesBoth (not (include "weirlog.needsPlaintextMetrics" .))) }}https{{ else }}http{{ end -}}
+{{- end -}}
+
+{{- define "weirlog.monitorScheme" -}}
+{{- if include "weirlog.monitorObstacle" . }}http{{ else }}{{ include "weirlog.httpScheme" . }}{{ end -}}
+{{- end -}}
+
+{{- define "weirlog.monitorWarning" -}}
+{{- with include "weirlog.monitorObstacle" . -}}
+WARNING: Prometheus reads /metrics without TLS, because {{ . }}
+{{- end -}}
+{{- end -}}
+
+{{/* tls.http=true demands HTTPS, whereas `auto` gives way to scrapers. */}}
+{{- define "weirlog.checkMetrics" -}}
+{{- if ne (toString .Values.tls.http) "auto" -}}
+{{- with include "weirlog.monitorObstacle" . -}}
+{{- fail (printf "%s. With tls.http=auto it reads /metrics without TLS instead" .) -}}
+{{- end -}}
+{{- if and (include "weirlog.wantsHttps" .) (eq (include "weirlog.httpScheme" .) "http") -}}
+{{- fail "with tls.http=true, metrics.plaintext needs auth.enabled and Weirlog 0.4 or newer" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The namespaces of the metrics token's secret. A ServiceMonitor can name only secrets of its own namespace. */}}
+{{- define "weirlog.metricsNamespaces" -}}
+{{- $monitor := .Values.metrics.serviceMonitor -}}
+{{- list .Release.Namespace (ternary $monitor.namespace "" $monitor.enabled) | compact | uniq | toJson -}}
+{{- end -}}
+
+{{/*
+"true" if a job draws the metrics token, because each rendering would otherwise differ in that token alone.
+
+Helm with a cluster needs no job, since it finds the former token. It must also keep rendering that token: an upgrade or
+a rollback to a manifest without it would delete it. The lookup of a list is empty only if there is no cluster.
+*/}}
+{{- define "weirlog.hasTokenJob" -}}
+{{- $auth := include "weirlog.auth" . | fromJson -}}
+{{- if and $auth.enabled $auth.existingSecret (not $auth.existingMetricsSecret) .Values.rbac.create (not (include "weirlog.isImageBefore04" .)) -}}
+{{- $name := include "weirlog.metricsSecret" . -}}
+{{- if not (or (lookup "v1" "Secret" .Release.Namespace $name) (lookup "v1" "Secret" .Release.Namespace "")) }}true{{ end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,172 @@
+package io.weirlog.deploy.artifact;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import com.google.gson.JsonObject;
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Released;
+import io.weirlog.deploy.Tool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Today's chart renders the Helm commands and values files of every release. The release's own chart is the oracle:
+/// its objects remain, their immutable fields are equal, and a repeatable rendering stays repeatable.
+@Tag("long")
+@Tag("side-by-side")
+@Needs(Tool.RELEASED_VERSION)
+class ReleasedChartsTest {
+    private static final String MONITORED = "-f values-production.yaml --set metrics.serviceMonitor.enabled=true"
+            + " --set tls.enabled=true --set tls.existingSecret=tls";
+    private static final String OWN_ADMIN = " --set auth.enabled=true --set auth.existingSecret=mine";
+    private static final String CERTIFIED = " --set tls.clientAuth=required";
+    private static final String ELSEWHERE = " --set metrics.serviceMonitor.namespace=monitoring";
+
+    /// The manuals describe these combinations in prose.
+    private static final Map<String, List<String>> COMBINATIONS = Map.of(
+            "0.2.0",
+            List.of(
+                    MONITORED,
+                    MONITORED + CERTIFIED,
+                    MONITORED + ELSEWHERE,
+                    OWN_ADMIN,
+                    MONITORED + OWN_ADMIN + ELSEWHERE,
+                    MONITORED + CERTIFIED + " --set auth.enabled=false",
+                    MONITORED + CERTIFIED + OWN_ADMIN + " --set image.tag=0.2.0"),
+            "0.3.0",
+            List.of(
+                    MONITORED,
+                    MONITORED + OWN_ADMIN + " --set image.tag=0.3.0",
+                    MONITORED + OWN_ADMIN + " --set auth.existingMetricsSecret=scrape",
+                    MONITORED + CERTIFIED + " --set metrics.serviceMonitor.clientCertificateSecret=client",
+                    MONITORED + ELSEWHERE + " --set tls.authorities.configMap=roots"));
+
+    @TempDir
+    private Path folder;
+
+    @TestFactory
+    List<DynamicTest> releasedCommandsStillRender() throws Exception {
+        var today = Chart.copy(folder.resolve("today"), Map.of());
+        var tests = new ArrayList<DynamicTest>();
+        for (var release : Released.values()) {
+            var files = Files.createDirectory(folder.resolve(release.version()));
+            // The chart has links to other folders of `deploy`.
+            var released = Chart.copy(
+                    release.extract("deploy", files).resolve("helm/weirlog"), files.resolve("released"), Map.of());
+            // `--reuse-values` puts the release's defaults in the place of today's.
+            var reusing = Chart.copy(files.resolve("reusing"), Map.of());
+            Files.copy(
+                    released.resolve("values.yaml"),
+                    reusing.resolve("values.yaml"),
+                    StandardCopyOption.REPLACE_EXISTING);
+            var commands = documented(release.extract("docs/kubernetes.md", files), released);
+            commands.addAll(COMBINATIONS.getOrDefault(release.version(), List.of()));
+            for (var command : commands) {
+                var name = release.version() + ": " + command;
+                tests.add(dynamicTest(name, () -> {
+                    var before = Twice.render(released, released, command);
+                    compare(before, Twice.render(today, today, command), name);
+                    compare(before, Twice.render(reusing, released, command), name + ", with reused values");
+                }));
+            }
+        }
+        return tests;
+    }
+
+    /// Returns the options of each command on the page, and `-f` for each block and each file of values.
+    private static List<String> documented(Path page, Path chart) throws IOException {
+        var text = Documents.text(page).replace("\\\n", " ");
+        var commands = new ArrayList<>(Documents.matches("^helm (?:install|upgrade|template) \\S+ \\S+(.*)", text));
+        assertTrue(commands.size() >= 4, commands::toString);
+        for (var block : Documents.matches("^```yaml\n([^`]*)```", text)) {
+            commands.add("-f '" + Files.writeString(page.resolveSibling(commands.size() + ".yaml"), block) + "'");
+        }
+        try (var files = Files.newDirectoryStream(chart, "values*.yaml")) {
+            for (var file : files) {
+                // Users name the chart's file, or keep their copy of it.
+                commands.add("-f " + file.getFileName());
+                commands.add("-f '" + file + "'");
+            }
+        }
+        return commands;
+    }
+
+    private static void compare(Twice before, Twice now, String command) {
+        now.first().values().forEach(Manifests::check);
+        before.first().forEach((name, object) -> {
+            var successor = now.first().get(name);
+            if (successor == null) {
+                throw new AssertionError(command + " no longer renders " + name);
+            }
+            if (name.startsWith("StatefulSet ")) {
+                for (var field :
+                        List.of("replicas", "selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates")) {
+                    assertEquals(
+                            Documents.at(object, "spec." + field), Documents.at(successor, "spec." + field), command);
+                }
+            }
+        });
+        assertEquals(now.first().keySet(), now.second().keySet(), command);
+        if (before.differing().isEmpty()) {
+            assertEquals(Set.of(), now.differing(), command);
+        } else {
+            // The release drew a token at each rendering too.
+            now.differing().forEach(name -> assertTrue(name.startsWith("Secret "), command + " changes " + name));
+        }
+    }
+
+    /// The objects of two renderings with the same values, by kind, namespace and name.
+    private record Twice(Map<String, JsonObject> first, Map<String, JsonObject> second) {
+        /// @param valuesFolder resolves the relative names of files
+        static Twice render(Path chart, Path valuesFolder, String options) {
+            var files = new ArrayList<Path>();
+            var values = new ArrayList<String>();
+            var words = Documents.matches("('[^']*'|\\S+)", options).stream()
+                    .map(word -> word.replace("'", ""))
+                    .iterator();
+            while (words.hasNext()) {
+                switch (words.next()) {
+                    case "-f" -> files.add(valuesFolder.resolve(words.next()));
+                    case "--set", "--set-string" -> values.add(words.next());
+                    case "--reuse-values", "--wait" -> {}
+                    case String other -> throw new AssertionError("unknown option " + other + " in " + options);
+                }
+            }
+            var set = values.toArray(String[]::new);
+            return new Twice(objects(Chart.text(chart, files, set)), objects(Chart.text(chart, files, set)));
+        }
+
+        private static Map<String, JsonObject> objects(String text) {
+            return Documents.yaml(text).stream().collect(Collectors.toMap(Twice::name, object -> object));
+        }
+
+        private static String name(JsonObject object) {
+            var metadata = object.getAsJsonObject("metadata");
+            var namespace = metadata.has("namespace") ? Documents.string(metadata, "namespace") : Chart.NAMESPACE;
+            // A hook is created anew for each run, so its kind may change.
+            var hook = metadata.has("annotations")
+                    && metadata.getAsJsonObject("annotations").has("weirlog.test/hook");
+            return (hook ? "hook" : Documents.string(object, "kind")) + " " + namespace + "/"
+                    + Documents.string(metadata, "name");
+        }
+
+        Set<String> differing() {
+            return first.entrySet().stream()
+                    .filter(one -> !one.getValue().equals(second.get(one.getKey())))
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toSet());
+        }
+    }
+}
