@@ -89,7 +89,11 @@ final class LogDisposal {
     }
 
     private void finishDeletionLater(Path directory) {
-        threads.find(directory).ifPresent(pool -> pool.execute(() -> finishDeletion(directory)));
+        try {
+            threads.find(directory).ifPresent(pool -> pool.execute(() -> finishDeletion(directory)));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} is deleted at the next start", directory);
+        }
     }
 
     private void finishDeletion(Path directory) {
