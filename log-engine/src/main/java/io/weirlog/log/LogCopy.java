@@ -148,7 +148,8 @@ public final class LogCopy {
                 LogFileNames.OFFSET_INDEX,
                 LogFileNames.TIME_INDEX,
                 LogFileNames.TRANSACTION_INDEX,
-                LogFileNames.SNAPSHOT)) {
+                LogFileNames.SNAPSHOT,
+                LogFileNames.SNAPSHOT_COPY)) {
             try {
                 bytes += copyFile(name(segment, suffix));
             } catch (NoSuchFileException | EOFException e) {

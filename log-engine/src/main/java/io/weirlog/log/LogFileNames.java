@@ -41,6 +41,9 @@ final class LogFileNames {
     /// See [RepairPatch]. Worthless after a crash; its name makes every version delete it as a left-over.
     static final String REPAIR_PATCH = METADATA + CLEANED;
 
+    /// See [ProducerSnapshots]. Programs that would let this copy become outdated delete it as a left-over.
+    static final String SNAPSHOT_COPY = SNAPSHOT + CLEANED;
+
     /// These have a copy with a checksum ([SmallFiles]). Damage to [#CLOSED_SEGMENTS] costs only a scan.
     static final List<String> TEXT_FILES = List.of(
             EPOCHS, METADATA, LOG_START, CLEAN_SHUTDOWN, CLEANER_OFFSET, DROPPED_DELETES, TRANSACTION_CHECKSUMS);
@@ -48,7 +51,7 @@ final class LogFileNames {
     private static final int DIGITS = 20;
 
     private static final Pattern SEGMENT_FILE =
-            Pattern.compile("(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot|\\.scan)");
+            Pattern.compile("(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot(?:\\.cleaned)?|\\.scan)");
 
     private static final Pattern SWAP_FILE = Pattern.compile("(\\d{20})-(\\d{20})\\.swap");
 
@@ -124,6 +127,7 @@ final class LogFileNames {
                 || baseOffset(name, TIME_INDEX).isPresent()
                 || baseOffset(name, TRANSACTION_INDEX).isPresent()
                 || baseOffset(name, SNAPSHOT).isPresent()
+                || baseOffset(name, SNAPSHOT_COPY).isPresent()
                 || baseOffset(name, SCAN).isPresent()
                 || TEXT_FILES.contains(name)
                 || name.equals(SYNCED_OFFSET)

@@ -1,12 +1,15 @@
 package io.weirlog.log;
 
 import io.weirlog.log.ProducerTable.Entry;
+import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
@@ -14,6 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /// The `.snapshot` files of one log: what it said of its producers at the offset in the name. Without them the table
 /// is built from the batches, and lacks the producers that wrote only before the log's start. By the owner.
+///
+/// The records of those producers still exist if the log is tiered (P2), so such a log writes each snapshot twice.
 final class ProducerSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
 
@@ -26,12 +31,16 @@ final class ProducerSnapshots {
     /// Of the files that are there.
     private final TreeSet<Long> offsets = new TreeSet<>();
 
+    private final Set<Long> copied = new HashSet<>();
+
     /// @param names of the files in the log's directory
     ProducerSnapshots(LogContext context, List<String> names) {
         this.context = context;
         for (var name : names) {
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT).ifPresent(offsets::add);
+            LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT_COPY).ifPresent(copied::add);
         }
+        offsets.addAll(copied);
     }
 
     /// What a snapshot holds, and of which offset it is.
@@ -45,7 +54,10 @@ final class ProducerSnapshots {
             if (offset == null || offset < from) {
                 return Optional.empty();
             }
-            var entries = read(offset);
+            var entries = read(offset, LogFileNames.SNAPSHOT);
+            if (entries.isEmpty() && copied.contains(offset)) {
+                entries = read(offset, LogFileNames.SNAPSHOT_COPY);
+            }
             if (entries.isPresent()) {
                 return Optional.of(new Found(offset, entries.get()));
             }
@@ -53,8 +65,8 @@ final class ProducerSnapshots {
         }
     }
 
-    private Optional<List<Entry>> read(long offset) throws IOException {
-        try (var in = context.storage().openForRead(context.segmentFile(offset, LogFileNames.SNAPSHOT))) {
+    private Optional<List<Entry>> read(long offset, String suffix) throws IOException {
+        try (var in = context.storage().openForRead(context.segmentFile(offset, suffix))) {
             var sizeBytes = in.sizeBytes();
             if (sizeBytes > BYTES_MAX) {
                 return Optional.empty();
@@ -73,16 +85,41 @@ final class ProducerSnapshots {
     /// Writes one unless it is there. Durable on return (L7).
     void write(long offset, ProducerTable table) throws IOException {
         if (!offsets.contains(offset)) {
+            var bytes = ProducerSnapshot.encode(table.entries());
             SmallFiles.replace(
-                    context.storage(),
-                    context.segmentFile(offset, LogFileNames.SNAPSHOT),
-                    ProducerSnapshot.encode(table.entries()));
+                    context.storage(), context.segmentFile(offset, LogFileNames.SNAPSHOT), bytes.duplicate());
             offsets.add(offset);
+            if (context.config().localRetention().isPresent() && !table.isEmpty()) {
+                writeCopy(offset, bytes);
+            }
+        }
+    }
+
+    /// A full disk goes without the copy, because retention must roll the log to make room.
+    private void writeCopy(long offset, ByteBuffer bytes) throws IOException {
+        copied.add(offset);
+        var file = context.segmentFile(offset, LogFileNames.SNAPSHOT_COPY);
+        try (var out = context.storage().openForWrite(file)) {
+            out.write(0, bytes);
+            context.storage().syncSmall(file, out);
+            context.storage().syncDirectory(context.directory());
+        } catch (IOException e) {
+            if (!DiskFull.isCauseOf(e)) {
+                throw e;
+            }
+        }
+    }
+
+    private void removeCopy(long offset) throws IOException {
+        if (copied.contains(offset)) {
+            context.storage().delete(context.segmentFile(offset, LogFileNames.SNAPSHOT_COPY));
+            copied.remove(offset);
         }
     }
 
     /// Writes one in place of any that is there.
     void replace(long offset, ProducerTable table) throws IOException {
+        removeCopy(offset);
         offsets.remove(offset);
         write(offset, table);
     }
@@ -112,6 +149,7 @@ final class ProducerSnapshots {
         for (var each = offsets.iterator(); each.hasNext(); ) {
             var offset = each.next();
             if (unwanted.test(offset)) {
+                removeCopy(offset);
                 context.storage().delete(context.segmentFile(offset, LogFileNames.SNAPSHOT));
                 each.remove();
             }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A log whose older records are in the archive (A2, A5).
 class LogTierTest {
@@ -179,6 +180,41 @@ class LogTierTest {
             archive(log, 4, 0);
             assertEquals(0, startAfterRetention(log, now + HOUR / 2));
             assertEquals(4, startAfterRetention(log, now + 2 * HOUR));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lost", "flipped", "copy flipped"})
+    void archivedProducersOutliveDamageToOneFile(String damage) throws Exception {
+        try (var log = filled(false)) {
+            archive(log, END.value(), 0);
+            assertEquals(END.value(), startAfterRetention(log, NOW + HOUR));
+            var snapshot = LogFileNames.segmentFile(log.directory(), END.value(), LogFileNames.SNAPSHOT);
+            var copy = LogFileNames.segmentFile(log.directory(), END.value(), LogFileNames.SNAPSHOT_COPY);
+            for (var crashed : crashesOf(() -> {})) {
+                if (damage.equals("lost")) {
+                    crashed.delete(snapshot);
+                } else {
+                    crashed.flipBit(damage.equals("flipped") ? snapshot : copy, 100);
+                }
+                for (var start = 0; start < 2; start++) {
+                    try (var replica = CrashRun.open(crashed, KEEPS_NOTHING)) {
+                        assertEquals(log.producers(), replica.producers());
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void aCopyBringsNoDiscardedProducersBack() throws Exception {
+        try (var log = filled(false)) {
+            log.discardAndStartAt(new Offset(4));
+            for (var crashed : crashesOf(() -> {})) {
+                try (var replica = CrashRun.open(crashed, KEEPS_NOTHING)) {
+                    assertEquals(List.of(), replica.producers());
+                }
+            }
         }
     }
 
