@@ -10,6 +10,7 @@ import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -114,8 +115,28 @@ public record StoredLog(FaultyStorage disk, Path directory) {
     }
 
     /// See [#damageIndex].
-    public Optional<String> damageSnapshot(Random random) throws IOException {
-        return damageAny(LogFileNames.SNAPSHOT, random);
+    ///
+    /// @param needsCopy whether to spare a snapshot that has no sound copy
+    public Optional<String> damageSnapshot(Random random, boolean needsCopy) throws IOException {
+        var files = disk.files(directory).stream().filter(StoredLog::isSnapshot).toList();
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        var file = files.get(random.nextInt(files.size()));
+        return needsCopy && !hasSoundTwin(disk, file) ? Optional.empty() : Optional.of(damage(file, random));
+    }
+
+    /// Whether this is a snapshot of producers, or its copy.
+    public static boolean isSnapshot(Path file) {
+        return file.toString().endsWith(LogFileNames.SNAPSHOT)
+                || file.toString().endsWith(LogFileNames.SNAPSHOT_COPY);
+    }
+
+    /// Whether a snapshot and its copy are equal.
+    public static boolean hasSoundTwin(FaultyStorage disk, Path either) throws IOException {
+        var file = Path.of(either.toString().replace(LogFileNames.CLEANED, ""));
+        var copy = Path.of(file + LogFileNames.CLEANED);
+        return disk.exists(file) && disk.exists(copy) && Arrays.equals(disk.content(file), disk.content(copy));
     }
 
     /// See [#damageIndex].

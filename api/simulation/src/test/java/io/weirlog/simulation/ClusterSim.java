@@ -156,6 +156,11 @@ public final class ClusterSim {
                 _ -> {});
     }
 
+    /// Whether replicas of this partition leave older records to the archive.
+    boolean isTiered(TopicPartition id) {
+        return tier.isPresent() && id.topicId().equals(TOPIC);
+    }
+
     boolean isCalm() {
         return calm;
     }

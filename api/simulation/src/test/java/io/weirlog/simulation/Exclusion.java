@@ -1,17 +1,11 @@
 package io.weirlog.simulation;
 
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Keeps each ingredient of one set out of the runs that have an ingredient of the other.
 record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ingredient> those, String reason) {
-    private static final Set<Ingredient> OF_ARCHIVE = Stream.<Ingredient>concat(
-                    Stream.of(Workload.ARCHIVE, Operation.TOPIC_RESTORES), Fault.OF_STORE.stream())
-            .collect(Collectors.toCollection(LinkedHashSet::new));
 
     static final List<Exclusion> ALL = List.of(
             new Exclusion(
@@ -38,13 +32,7 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     "compacted start",
                     Set.of(Workload.COMPACTION),
                     Set.of(Operation.RECORD_DELETIONS),
-                    "brokers refuse to delete records of a compacted topic"),
-            new Exclusion(
-                    "forgotten producers",
-                    Set.of(Fault.DAMAGED_SNAPSHOT),
-                    OF_ARCHIVE,
-                    "an open fault: a replica that loses a snapshot forgets the producers whose records"
-                            + " only the archive has (P2)"));
+                    "brokers refuse to delete records of a compacted topic"));
 
     static boolean separates(Ingredient one, Ingredient other) {
         return ALL.stream().anyMatch(each -> each.names(one, other) || each.names(other, one));

@@ -42,7 +42,7 @@ enum Fault implements Ingredient {
     HANGS,
     /// A stopped broker's indexes are damaged: see [SimDamage].
     DAMAGED_INDEX,
-    /// The same for snapshots of producers. Only runs with this fault flip bits in them.
+    /// The same for snapshots of producers.
     DAMAGED_SNAPSHOT,
     /// The synced end of a stopped broker's log is damaged.
     DAMAGED_TAIL,

@@ -98,6 +98,7 @@ final class ReplicaOracle {
         switch (view) {
             case PartitionView.Leading leading -> {
                 cluster.losses.serves(copy.life(), copy.id());
+                cluster.damage.serves(copy.life(), copy.id());
                 noteEnd(before, leading.log());
                 if (!(former instanceof PartitionView.Leading same)
                         || !same.epoch().equals(leading.epoch())) {
@@ -107,6 +108,7 @@ final class ReplicaOracle {
             }
             case PartitionView.Following following -> {
                 cluster.losses.serves(copy.life(), copy.id());
+                cluster.damage.serves(copy.life(), copy.id());
                 noteEnd(before, following.log());
                 if (former instanceof PartitionView.Leading leading) {
                     // Its last steps as a leader may belong to the same event.

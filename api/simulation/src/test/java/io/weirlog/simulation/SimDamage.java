@@ -10,10 +10,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -27,6 +29,7 @@ final class SimDamage implements Activity {
     private final Random random;
     private final boolean isOn;
     private final List<Backup> backups = new ArrayList<>();
+    private final Set<TopicPartition> damagedOnce = new HashSet<>();
 
     private record Replica(SimNode node, TopicPartition id, Path directory) {}
 
@@ -98,17 +101,24 @@ final class SimDamage implements Activity {
         if (cluster.plan.has(Fault.DAMAGED_INDEX) && random.nextBoolean()) {
             note(Fault.DAMAGED_INDEX, replica, log.damageTransactionIndex(random));
         }
-        if (cluster.plan.has(Fault.DAMAGED_SNAPSHOT) && random.nextBoolean()) {
-            note(Fault.DAMAGED_SNAPSHOT, replica, log.damageSnapshot(random));
+        if (cluster.plan.has(Fault.DAMAGED_SNAPSHOT)
+                && !(isTiered(replica) && cluster.rot.failsReads(replica.node()))
+                && random.nextBoolean()) {
+            note(Fault.DAMAGED_SNAPSHOT, replica, log.damageSnapshot(random, isTiered(replica)));
         }
-        if (cluster.plan.has(Fault.DAMAGED_TAIL)
-                && random.nextInt(3) == 0
-                && backups.stream().noneMatch(backup -> backup.replica().id().equals(replica.id()))) {
+        if (cluster.plan.has(Fault.DAMAGED_TAIL) && random.nextInt(3) == 0 && !damagedOnce.contains(replica.id())) {
             var backup = backUp(replica);
             var done = log.damageTail(random);
-            done.ifPresent(_ -> backups.add(backup));
+            done.ifPresent(_ -> {
+                backups.add(backup);
+                damagedOnce.add(replica.id());
+            });
             note(Fault.DAMAGED_TAIL, replica, done);
         }
+    }
+
+    private boolean isTiered(Replica replica) {
+        return cluster.isTiered(replica.id());
     }
 
     private void note(Fault kind, Replica replica, Optional<String> done) {
@@ -126,6 +136,17 @@ final class SimDamage implements Activity {
             files.put(name, ByteBuffer.wrap(disk.content(replica.directory().resolve(name))));
         }
         return new Backup(replica, files);
+    }
+
+    /// The operator's copy is outdated once the replica serves again.
+    void serves(SimLife life, TopicPartition id) {
+        backups.removeIf(backup ->
+                backup.replica().id().equals(id) && backup.replica().node().number() == life.number());
+    }
+
+    /// Whether this broker may have a damaged end that it has not noticed yet.
+    boolean isPendingOn(SimNode node) {
+        return backups.stream().anyMatch(backup -> backup.replica().node() == node);
     }
 
     /// Whether a log of this broker is out of service because it is damaged.

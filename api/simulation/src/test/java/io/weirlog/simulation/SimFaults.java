@@ -105,7 +105,11 @@ final class SimFaults implements Activity {
                 node.slowDiskFor(micros);
                 // Most is lost where much waits for a sync.
                 if (random.nextInt(4) == 0) {
-                    world.after(random.nextLong(micros), node::crash);
+                    world.after(random.nextLong(micros), () -> {
+                        if (!cluster.isCalm()) {
+                            node.crash();
+                        }
+                    });
                 }
             }
             case FAILING_DISK ->

@@ -55,6 +55,7 @@ final class SimLastFault {
                         || cluster.losses.afflicts(node))
                 .map(SimNode::id)
                 .toList();
+        var mayWipe = cluster.rot.flips.canDoWithout(missing.getFirst());
         var underWay = metadata.underWay();
         var position = metadata.length();
         missing.forEach(node -> node.stayAway(true));
@@ -78,7 +79,7 @@ final class SimLastFault {
                     doubtful,
                     cluster.latestPartition(id)));
         }
-        if (fault == Fault.LAST_WIPE) {
+        if (fault == Fault.LAST_WIPE && mayWipe) {
             cluster.wiped();
             missing.getFirst().wipe();
         }

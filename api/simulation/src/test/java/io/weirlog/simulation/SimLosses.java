@@ -143,10 +143,18 @@ final class SimLosses implements Activity {
             node.stayAway(true);
             end(node);
             world.after(node == first ? firstMicros : firstMicros + 100_000 + random.nextInt(1_000_000), () -> {
-                node.stayAway(false);
-                startIfDown(node);
+                if (!cluster.isCalm()) {
+                    node.stayAway(false);
+                    startIfDown(node);
+                }
             });
         }
+    }
+
+    /// [SimFaults] starts the brokers now, and [SimLastFault] may keep them away again.
+    @Override
+    public void calm() {
+        cluster.nodes().forEach(node -> node.stayAway(false));
     }
 
     private static void startIfDown(SimNode node) {

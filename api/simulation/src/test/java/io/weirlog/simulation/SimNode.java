@@ -283,6 +283,7 @@ final class SimNode {
             return;
         }
         ending.after(0, () -> {
+            // A second close would return at once, and pass for a clean one.
             if (ending.isStopping()) {
                 return;
             }

@@ -99,10 +99,11 @@ final class SimRot implements Activity {
         return all.get(random.nextInt(all.size()));
     }
 
-    /// An unreadable copy of a damaged text file leaves no good one, so each broker gets only one of the two faults.
-    private boolean failsReads(SimNode node) {
+    /// An unreadable copy of a damaged file leaves no good one, so each broker gets only one of the two faults.
+    boolean failsReads(SimNode node) {
         return cluster.plan.has(Fault.READ_ERRORS)
-                && (!cluster.plan.has(Fault.OTHER_BITS) || (node.number() + everyMicros) % 2 == 0);
+                && (!(cluster.plan.has(Fault.OTHER_BITS) || cluster.plan.has(Fault.DAMAGED_SNAPSHOT))
+                        || (node.number() + everyMicros) % 2 == 0);
     }
 
     private void failRead(SimNode node) {
@@ -135,8 +136,6 @@ final class SimRot implements Activity {
         }
         var files = node.disk().files(directory.orElseGet(() -> any(node.folders()))).stream()
                 .filter(file -> !StoredLog.holdsBatches(file))
-                .filter(file -> cluster.plan.has(Fault.DAMAGED_SNAPSHOT)
-                        || !kindOf(file).equals(".snapshot"))
                 .toList();
         if (files.isEmpty()) {
             return false;
@@ -144,10 +143,7 @@ final class SimRot implements Activity {
         // Each kind of file gets the same share, however many indexes there are.
         var kind = any(files.stream().map(SimRot::kindOf).distinct().toList());
         var file = any(files.stream().filter(each -> kindOf(each).equals(kind)).toList());
-        // Such files have two copies of their content, of which one stays good.
-        if (StoredLog.isText(file)
-                ? failsReads(node) || !StoredLog.hasSoundCopy(node.disk(), file)
-                : mayLackSlot(node, file)) {
+        if (mayBeLastCopy(replica, file)) {
             return false;
         }
         if (StoredLog.isText(file)) {
@@ -158,6 +154,19 @@ final class SimRot implements Activity {
             flip(node, file, random.nextLong(sizeBytes * Byte.SIZE), "bit in " + kind);
         }
         return sizeBytes > 0;
+    }
+
+    /// Some files have two copies of their content, of which one must stay good.
+    private boolean mayBeLastCopy(SimReplica replica, Path file) throws IOException {
+        var node = replica.node();
+        if (StoredLog.isText(file)) {
+            return failsReads(node) || !StoredLog.hasSoundCopy(node.disk(), file);
+        }
+        if (StoredLog.isSnapshot(file)) {
+            return cluster.isTiered(replica.id()) && (failsReads(node) || !StoredLog.hasSoundTwin(node.disk(), file));
+        }
+        // Only the newer slot may tell a damaged end from a torn one.
+        return (file.endsWith("synced-offset") && cluster.damage.isPendingOn(node)) || mayLackSlot(node, file);
     }
 
     /// A power failure brings a damaged slot back if the write that replaced it was not synced.
