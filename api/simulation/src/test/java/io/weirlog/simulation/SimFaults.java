@@ -6,6 +6,7 @@ import static io.weirlog.log.fault.Operation.WRITE;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.partition.PartitionView;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -31,6 +32,7 @@ final class SimFaults implements Activity {
     private final SimWorld world;
     private final Random random;
     private final List<Fault> kinds;
+    private final List<Fault> unused;
     private long slowMetadataUntilMicros;
 
     SimFaults(ClusterSim cluster) {
@@ -38,6 +40,7 @@ final class SimFaults implements Activity {
         this.world = cluster.world;
         this.random = world.random("faults");
         this.kinds = cluster.plan.among(Fault.STRIKES);
+        this.unused = new ArrayList<>(kinds);
     }
 
     long metadataDelayMicros() {
@@ -65,7 +68,7 @@ final class SimFaults implements Activity {
         }
         var every = cluster.plan.faultEveryMicros();
         world.after(every / 2 + random.nextLong(every), this::next);
-        var kind = kinds.get(random.nextInt(kinds.size()));
+        var kind = nextKind();
         var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
         if (node.isRunning() && IMMEDIATE.contains(kind)) {
             world.tookEffect(kind);
@@ -73,6 +76,13 @@ final class SimFaults implements Activity {
         world.note(kind.name(), node.number(), 0, 0);
         world.say(() -> "fault: " + kind + " n" + node.number());
         strike(kind, node);
+    }
+
+    /// Each kind strikes once before any repeats, because a short run has only about ten faults.
+    private Fault nextKind() {
+        return unused.isEmpty()
+                ? kinds.get(random.nextInt(kinds.size()))
+                : unused.remove(random.nextInt(unused.size()));
     }
 
     private void strike(Fault kind, SimNode node) {

@@ -61,14 +61,17 @@ final class SimLastFault {
         missing.forEach(node -> node.stayAway(true));
         nodes.forEach(fault == Fault.LAST_KILL ? SimNode::kill : SimNode::crash);
         cluster.runFor(plan.sessionMillis() * 1000 + 500_000);
-        runUntil(() -> metadata.isSettled() && cluster.partitionIds().stream().allMatch(this::hasRunningLeader));
+        // What only the page cache had is there as long as the machine goes on.
+        var keepsRecords = fault == Fault.LAST_KILL || plan.durability() == Durability.FSYNC;
+        runUntil(() -> metadata.isSettled()
+                && cluster.partitionIds().stream()
+                        .allMatch(id -> hasRunningLeader(id) || (!keepsRecords && waitsForMissing(id))));
         lateChanges(underWay, position)
                 .forEach(image -> inSync.computeIfPresent(
                         new TopicPartition(ClusterSim.TOPIC, image.partition()),
                         (_, members) -> stillComplete(members, image)));
         var lost = missing.stream().map(SimNode::id).toList();
-        // What only the page cache had is there as long as the machine goes on.
-        if (fault == Fault.LAST_KILL || plan.durability() == Durability.FSYNC) {
+        if (keepsRecords) {
             inSync.forEach((id, members) -> ClusterOracle.check(
                     cluster.latestPartition(id).leader().isPresent()
                             || members.stream().allMatch(it -> lost.contains(it) || doubtful.contains(it)),
@@ -130,6 +133,16 @@ final class SimLastFault {
         while (!condition.getAsBoolean() && world.nowMicros() < untilMicros) {
             cluster.runFor(200_000);
         }
+    }
+
+    /// Whether the controller has elected none of the brokers that have returned.
+    private boolean waitsForMissing(TopicPartition id) {
+        return cluster.latestPartition(id).leader().isEmpty()
+                && cluster.nodes().stream()
+                        .allMatch(node -> node.isAway()
+                                || node.life()
+                                        .filter(new SimRest(cluster)::isInService)
+                                        .isPresent());
     }
 
     private boolean hasRunningLeader(TopicPartition id) {

@@ -85,7 +85,8 @@ record SimPlan(
         return switch (ingredient) {
             case Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES -> 70;
             case Operation.TOPIC_RESTORES -> 60;
-            case Fault.UNCLEAN_ELECTION, Fault.BATCH_BITS, Fault.FULL_DISK, Fault.DAMAGED_SNAPSHOT -> 35;
+            case Fault.UNCLEAN_ELECTION, Fault.BATCH_BITS, Fault.FULL_DISK -> 35;
+            case Fault.SLOW_DISK, Fault.OLDER_FOLDER, Fault.SHORT_SEGMENT, Fault.DAMAGED_TAIL -> faultPercent + 8;
             case Workload _ -> 33;
             case Operation _ -> 25;
             case Fault fault when Fault.OF_STORE.contains(fault) -> 60;

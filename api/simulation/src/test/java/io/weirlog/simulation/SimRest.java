@@ -139,7 +139,7 @@ final class SimRest {
                 .findFirst();
     }
 
-    private boolean isInService(SimLife life) {
+    boolean isInService(SimLife life) {
         var registered = Optional.ofNullable(metadata.latest().brokers().get(life.id()));
         return registered
                         .filter(broker -> !broker.fenced())
