@@ -335,6 +335,9 @@ final class SimLife extends SimHost {
     }
 
     private void awaitOpen() {
+        if (stopping) {
+            return; // A node gives up its start before it closes anything.
+        }
         try {
             var hosted = feed.image().topics().stream()
                     .flatMap(topic -> topic.partitions().stream()
