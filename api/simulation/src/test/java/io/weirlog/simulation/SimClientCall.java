@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -29,7 +30,7 @@ final class SimClientCall<Q, R> extends ClientCall<Q, R> {
     private final Context context = Context.current();
     private final SimProcess process = SimProcess.current();
     private final Executor callbacks = context.fixedContextExecutor(new SimExecutor(process, 1));
-    private final Context.CancellationListener cancellation = _ -> abort(Status.CANCELLED);
+    private final Context.CancellationListener cancellation = ended -> abort(Contexts.statusFromCancelled(ended));
     private Listener<R> listener = new Listener<>() {};
     private Optional<SimServerCall<?, ?>> server = Optional.empty();
     private boolean closed;

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +60,9 @@ public final class Redirects {
     }
 
     private static boolean has(Class<?> owner, String name, MethodType type) {
-        try {
-            return owner.getMethod(name, type.parameterArray()).getReturnType() == type.returnType();
-        } catch (NoSuchMethodException _) {
-            return false;
-        }
+        return Stream.concat(Stream.of(owner.getMethods()), Stream.of(owner.getDeclaredMethods()))
+                .anyMatch(method -> method.getName().equals(name)
+                        && type.equals(MethodType.methodType(method.getReturnType(), method.getParameterTypes())));
     }
 
     private static ClassDesc describe(Class<?> type) {
