@@ -4,6 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.FeatureRange;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A part of a run, with its oracle. The run calls the methods in the order in which they are declared.
 ///
@@ -20,6 +21,11 @@ interface Activity {
     /// Writes metadata before any broker runs.
     default void setUp() {}
 
+    /// Returns its partitions outside the main topic that moves and faults should aim at too.
+    default Stream<TopicPartition> partitions() {
+        return Stream.empty();
+    }
+
     default void start() {}
 
     /// Starts the work on a partition of the main topic. A partition may be added at any later time.
@@ -34,6 +40,11 @@ interface Activity {
     /// Returns why it is not at rest. The run fails if that lasts for a minute.
     default Optional<String> unrest() {
         return Optional.empty();
+    }
+
+    /// Returns whether brokers rightly go on writing at rest, because they retry work that can never succeed.
+    default boolean retriesForEver() {
+        return false;
     }
 
     /// Checks the cluster at rest.

@@ -131,6 +131,14 @@ public final class ClusterSim {
         return partitionIds.get(random.nextInt(partitionIds.size()));
     }
 
+    /// Chooses a partition of the main topic or of an activity.
+    TopicPartition anyTarget(Random random) {
+        var others = activities.stream().flatMap(Activity::partitions).toList();
+        return others.isEmpty() || random.nextBoolean()
+                ? anyPartition(random)
+                : others.get(random.nextInt(others.size()));
+    }
+
     SimNode anyNode(Random random) {
         return nodes.get(random.nextInt(nodes.size()));
     }

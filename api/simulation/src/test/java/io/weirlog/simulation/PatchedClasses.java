@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.weirlog.coordinator.delay.FewerSteps;
 import io.weirlog.replication.core.Bug;
 import io.weirlog.simulation.runtime.IdentityHashes;
 import io.weirlog.simulation.runtime.Monitors;
@@ -14,8 +15,8 @@ import java.util.Map;
 /// Loads the program and the simulator once more, with simulated clocks and threads, and with patches.
 final class PatchedClasses extends ClassLoader {
     private static final String OURS = "io.weirlog.";
-    private static final Redirects REDIRECTS =
-            new Redirects(List.of(SimClocks.class, SimThreads.class, SimChance.class, SimHooks.class));
+    private static final Redirects REDIRECTS = new Redirects(
+            List.of(SimClocks.class, SimThreads.class, SimChance.class, SimHooks.class, FewerSteps.class));
 
     private final List<Replacement> replacements;
     private final Map<Bug, List<Patch>> patches;

@@ -26,7 +26,7 @@ final class SimBrokerMoves implements Activity {
     @Override
     public void start() {
         cluster.untilCalm(random, cluster.plan.scaled(6_000_000), () -> {
-            var partition = cluster.anyPartition(random);
+            var partition = cluster.anyTarget(random);
             if (random.nextInt(3) == 0) {
                 letLeaderMiss(partition, cluster.plan.scaled(100_000L + random.nextInt(3_000_000)));
             }
@@ -45,7 +45,8 @@ final class SimBrokerMoves implements Activity {
     private void reassign(TopicPartition partition) {
         var brokers = new ArrayList<>(cluster.nodes().stream().map(SimNode::id).toList());
         Collections.shuffle(brokers, random);
-        var target = Optional.of(List.copyOf(brokers.subList(0, cluster.plan.replicas())));
+        var count = cluster.latestPartition(partition).settledReplicas().size();
+        var target = Optional.of(List.copyOf(brokers.subList(0, count)));
         move(partition, target);
         if (random.nextInt(3) == 0) {
             // Called off and begun again at once: some may not hear of the former.

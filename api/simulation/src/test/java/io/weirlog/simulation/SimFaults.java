@@ -149,7 +149,7 @@ final class SimFaults implements Activity {
             }
             case CLOCK_STEP -> node.stepClock(CLOCK_STEPS_MILLIS.get(random.nextInt(CLOCK_STEPS_MILLIS.size())));
             case SUCCESSION ->
-                endLeaders(cluster.anyPartition(random), 3, new LeaderEpoch(0), world.nowMicros() + 5_000_000);
+                endLeaders(cluster.anyTarget(random), 3, new LeaderEpoch(0), world.nowMicros() + 5_000_000);
             case CRASH_AND_CUT -> {
                 crash(node, kind);
                 isolateFromBrokers(node, cluster.plan.scaled(2_000_000) + micros);

@@ -1,26 +1,38 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/// A topic in which coordinators keep what they know.
+/// A topic beside the main one. By default it is compacted, like those in which coordinators keep their state.
 record SimInternalTopic(ClusterSim cluster, String name, TopicId id) {
     void create() {
-        var configs = Map.of(
+        // The controller adds the third replica.
+        create(2, cluster.plan.has(Operation.BALANCING) ? 2 : 3, Map.of());
+    }
+
+    void create(int partitions, int replicas, Map<String, String> overrides) {
+        var configs = new HashMap<>(Map.of(
                 TopicConfigs.CLEANUP_POLICY, "compact",
                 TopicConfigs.SEGMENT_BYTES, "4096",
                 TopicConfigs.SEGMENT_INDEX_BYTES, "400",
                 TopicConfigs.DURABILITY, cluster.plan.durability().configValue(),
-                TopicConfigs.MIN_INSYNC_REPLICAS, "2");
-        // The controller adds the third replica.
-        var replicas = cluster.plan.has(Operation.BALANCING) ? 2 : 3;
-        cluster.metadata.setUp(
-                new MetadataCommand.CreateTopic(cluster.metadata.newRequest(), name, id, 2, replicas, configs));
+                TopicConfigs.MIN_INSYNC_REPLICAS, "2"));
+        configs.putAll(overrides);
+        cluster.metadata.setUp(new MetadataCommand.CreateTopic(
+                cluster.metadata.newRequest(), name, id, partitions, replicas, configs));
+    }
+
+    Stream<TopicPartition> partitions() {
+        return cluster.metadata.latest().topics().byId(id).orElseThrow().partitions().stream()
+                .map(image -> new TopicPartition(id, image.partition()));
     }
 
     /// Why it is not complete on each of its brokers; empty if it is, or if nobody may lead it any more.
@@ -33,7 +45,8 @@ record SimInternalTopic(ClusterSim cluster, String name, TopicId id) {
     }
 
     private Optional<String> unrest(PartitionImage image) {
-        if (image.inSyncReplicas().size() < image.replicas().size()) {
+        if (image.reassignment().isPresent()
+                || image.inSyncReplicas().size() < image.replicas().size()) {
             return Optional.of("not all are in sync for " + name + ": " + image);
         }
         return allFollow(image)

@@ -87,6 +87,7 @@ record SimPlan(
             case Operation.TOPIC_RESTORES -> 60;
             case Fault.UNCLEAN_ELECTION, Fault.BATCH_BITS, Fault.FULL_DISK -> 35;
             case Fault.SLOW_DISK, Fault.OLDER_FOLDER, Fault.SHORT_SEGMENT, Fault.DAMAGED_TAIL -> faultPercent + 8;
+            case Workload.QUEUES -> 20;
             case Workload _ -> 33;
             case Operation _ -> 25;
             case Fault fault when Fault.OF_STORE.contains(fault) -> 60;

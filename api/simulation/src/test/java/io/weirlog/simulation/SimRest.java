@@ -83,7 +83,9 @@ final class SimRest {
             commands = metadata.proposals() - commandsBefore;
             trailing = metadata.trailingProposals() - trailingBefore;
         } while (commands > 0 && commands == trailing && ++rounds < STILL_ROUNDS_MAX);
-        ClusterOracle.check(commands == 0, "liveness: %s commands to the controller while nothing happens", commands);
+        var excused = cluster.activities().stream().anyMatch(Activity::retriesForEver) ? trailing : 0;
+        ClusterOracle.check(
+                commands == excused, "liveness: %s commands to the controller while nothing happens", commands);
         ClusterOracle.check(
                 cluster.network.opened() == connections,
                 "liveness: %s new connections while nothing happens",

@@ -41,7 +41,7 @@ final class SimTransactions implements Activity {
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
-    private final SimInternalTopic topic;
+    final SimInternalTopic topic;
     final SimMarkers markers;
     private final TransactionDeadlines deadlines = new TransactionDeadlines();
     private final List<SimTransactor> producers = new ArrayList<>();

@@ -11,6 +11,7 @@ enum Workload implements Ingredient {
     SERVICE_CLIENTS(SimServiceClients::new),
     COMPACTION(SimCompaction::new),
     TRANSACTIONS(cluster -> cluster.transactions),
+    QUEUES(SimQueues::new),
     ARCHIVE(cluster -> cluster.archive.orElseThrow());
 
     final Function<ClusterSim, Activity> activity;
