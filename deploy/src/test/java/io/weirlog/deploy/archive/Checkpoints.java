@@ -5,14 +5,35 @@ import static io.weirlog.testing.Await.await;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.v1.Backup;
+import io.weirlog.v1.PartitionArchiveStatus;
 import java.util.HashSet;
+import java.util.Optional;
 
-final class Checkpoints {
+/// The progress of a cluster's archive.
+public final class Checkpoints {
     private Checkpoints() {}
+
+    /// Waits until the cluster has claimed its folder, and each broker can use the store.
+    public static void awaitStore(WeirlogClient client) {
+        await("the store is in use", () -> {
+            var status = client.admin().describeArchive(Optional.empty());
+            return !status.getFolder().isEmpty()
+                    && status.getBrokersList().stream()
+                            .allMatch(broker -> broker.getProblem().isEmpty());
+        });
+    }
+
+    /// Returns the sum of the archive's end offsets.
+    public static long archivedRecords(WeirlogClient client, String topic) {
+        return client.admin().describeArchive(Optional.of(topic)).getTopicsList().stream()
+                .flatMap(status -> status.getPartitionsList().stream())
+                .mapToLong(PartitionArchiveStatus::getEndOffset)
+                .sum();
+    }
 
     /// Waits until a restore would see only the current state. That takes the checkpoint in flight and two more, if the
     /// interval of uploads is not above that of checkpoints.
-    static void awaitCurrent(WeirlogClient client) {
+    public static void awaitCurrent(WeirlogClient client) {
         var seen = new HashSet<Backup>();
         await("three checkpoints", () -> {
             try {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Users, tokens, rules and quotas, with some that were changed or removed.
 final class KeptAccess {
@@ -89,12 +90,18 @@ final class KeptAccess {
 
     /// Checks the rules and the quotas, that passwords and tokens prove who they did, and that the rules decide.
     static void goOn(WeirlogClient admin, String address, Path folder) throws IOException {
-        assertEquals(Set.copyOf(RULES), Set.copyOf(admin.admin().access().listRules(Optional.empty())));
+        assertEquals(
+                Set.copyOf(RULES),
+                admin.admin().access().listRules(Optional.empty()).stream()
+                        .filter(rule -> rule.role().isEmpty())
+                        .collect(Collectors.toSet()));
         assertEquals(QUOTAS, Set.copyOf(admin.admin().access().listQuotas()));
         var tokens = Files.readAllLines(folder.resolve(TOKENS));
         assertEquals(List.of("orders"), topics(at(address).token(tokens.get(0))));
         assertEquals(
-                List.of("fast", "numbered", "orders", "packed"),
+                topics(at(address).token(AdminSession.TOKEN)).stream()
+                        .filter(name -> !name.startsWith("l"))
+                        .toList(),
                 topics(at(address).login("ann", PASSWORD.toCharArray())));
         for (var refused : List.of(
                 at(address).token(tokens.get(1)),
@@ -105,12 +112,12 @@ final class KeptAccess {
         }
     }
 
-    private static WeirlogClient.Builder at(String address) {
+    static WeirlogClient.Builder at(String address) {
         return WeirlogClient.builder().bootstrap(address);
     }
 
     /// Those that the rules let this client see.
-    private static List<String> topics(WeirlogClient.Builder builder) {
+    static List<String> topics(WeirlogClient.Builder builder) {
         try (var client = builder.build()) {
             return client.admin().listTopics().stream()
                     .map(TopicListing::name)

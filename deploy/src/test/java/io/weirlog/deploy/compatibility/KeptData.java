@@ -1,7 +1,5 @@
 package io.weirlog.deploy.compatibility;
 
-import static io.weirlog.testing.Await.await;
-
 import com.google.protobuf.ByteString;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
@@ -13,6 +11,7 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.Records;
 import io.weirlog.record.Compression;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
@@ -22,10 +21,10 @@ import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ final class KeptData {
 
     static final String ORDERS = "orders";
 
-    /// A poll without records waits this long before the test sees that the reader has caught up.
     static final Duration POLL = Duration.ofMillis(20);
 
     /// Has `durability=page-cache`.
@@ -104,8 +102,7 @@ final class KeptData {
         }
     }
 
-    private static void create(
-            WeirlogClient client, String topic, int partitions, int replicas, Map<String, String> configs) {
+    static void create(WeirlogClient client, String topic, int partitions, int replicas, Map<String, String> configs) {
         var all = new HashMap<>(CONFIGS);
         all.putAll(configs);
         client.admin().createTopic(new NewTopic(topic, partitions, replicas, all));
@@ -177,24 +174,22 @@ final class KeptData {
     /// A line for each record, or for the latest one of each key.
     static List<String> records(WeirlogClient client, ConsumerOptions options, boolean latestOnly) {
         var found = new TreeMap<String, String>();
-        for (var record : readToEnd(client, options)) {
+        for (var record : Records.readToEnd(client, options)) {
             var place = String.format("%s@%04d", record.partitionRef(), record.offset());
             found.put(latestOnly ? record.keyText().orElseThrow() : place, place + " " + content(record));
         }
         return List.copyOf(found.values());
     }
 
-    /// Returns the records in the order of partitions and offsets.
-    static List<ConsumerRecord> readToEnd(WeirlogClient client, ConsumerOptions options) {
-        var records = new ArrayList<ConsumerRecord>();
-        try (var consumer = client.consumer(options)) {
-            await(() -> "reading comes to the end; so far " + records, () -> {
-                records.addAll(consumer.poll(POLL));
-                return consumer.caughtUp();
-            });
-        }
-        records.sort(Comparator.comparing(ConsumerRecord::partitionRef).thenComparingLong(ConsumerRecord::offset));
-        return records;
+    static Path firstSegment(Path node, String topic) {
+        return node.resolve("partitions/" + topic + "-0/00000000000000000000.log");
+    }
+
+    /// Returns the values in the order of partitions and offsets.
+    static List<String> committedValues(WeirlogClient client, String topic) {
+        return Records.committed(client, topic).stream()
+                .map(record -> record.valueText().orElseThrow())
+                .toList();
     }
 
     private static String content(ConsumerRecord record) {

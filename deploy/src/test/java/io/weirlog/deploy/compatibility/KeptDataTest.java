@@ -12,6 +12,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Released;
+import io.weirlog.deploy.archive.Checkpoints;
 import io.weirlog.deploy.cluster.ServerProcesses;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
@@ -19,17 +20,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Folders that nodes of each release left when they were killed open, and everything is there.
@@ -37,13 +40,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `-Dweirlog.released.data=anew` lets the latest release write its folders again, with the text of what must be read.
 @Timeout(300)
 @Tag("side-by-side")
-@ParameterizedClass(name = "{0} on {1} nodes")
-@MethodSource("clusters")
 class KeptDataTest {
     private static final String EXPECTED = "expected.txt";
 
-    private final Released release;
-    private final int count;
+    /// The release's nodes see their folder at this path, so that their files name no path of the writing machine.
+    private static final Path MOUNTED = Path.of("/srv");
+
+    private Released release = Released.LATEST;
+    private int count;
 
     @TempDir
     private Path folder;
@@ -52,18 +56,31 @@ class KeptDataTest {
     @TempDir
     private Path scratch;
 
-    KeptDataTest(Released release, int count) {
-        this.release = release;
-        this.count = count;
-    }
-
-    static Stream<Arguments> clusters() {
-        return Stream.of(Released.V0_1_0, Released.V0_2_0)
-                .flatMap(release -> Stream.of(Arguments.of(release, 1), Arguments.of(release, 3)));
+    @ParameterizedTest
+    @EnumSource
+    void oneNode(Released writer) throws Exception {
+        everythingIsThere(writer, 1);
     }
 
     @Test
-    void everythingIsThere() throws Exception {
+    void threeNodesOfTheLatestRelease() throws Exception {
+        everythingIsThere(Released.LATEST, 3);
+    }
+
+    @ParameterizedTest
+    @MethodSource("olderReleases")
+    @Tag("long")
+    void threeNodesOfAnOlderRelease(Released writer) throws Exception {
+        everythingIsThere(writer, 3);
+    }
+
+    static Set<Released> olderReleases() {
+        return EnumSet.complementOf(EnumSet.of(Released.LATEST));
+    }
+
+    private void everythingIsThere(Released writer, int nodeCount) throws Exception {
+        release = writer;
+        count = nodeCount;
         var archive = release.kept().resolve("nodes-" + count + ".zip");
         if (release.isKeptAnew()) {
             write();
@@ -71,11 +88,32 @@ class KeptDataTest {
         } else {
             Archives.unpack(archive, folder);
         }
-        try (var nodes = new NodesInProcess(folder, count, this::host, settings())) {
+        if (has(Feature.JOURNAL)) {
+            for (var node : nodeFolders()) {
+                KeptJournal.assertNeedsReplay(node);
+            }
+        }
+        if (count == 1 && has(Feature.ARCHIVE)) {
+            restoreIntoNewCluster();
+        }
+        try (var nodes = new NodesInProcess(folder, count, this::host, settings(folder))) {
             check(nodes.awaitAddresses());
         }
         try (var files = Files.walk(folder)) {
             assertTrue(files.noneMatch(file -> file.toString().contains(".stray")));
+        }
+    }
+
+    /// This comes before the kept node starts, while the newest checkpoint is still the release's.
+    private void restoreIntoNewCluster() throws Exception {
+        try (var nodes = new NodesInProcess(scratch, 1, this::host, settings(folder));
+                var session = new AdminSession(nodes.awaitAddresses())) {
+            var client = session.client();
+            var address = nodes.awaitAddresses().getFirst();
+            KeptArchive.restoreCluster(client);
+            KeptAccess.goOn(client, address, folder);
+            KeptAdministration.checkClusterWide(client, address);
+            KeptQueue.checkSettings(client);
         }
     }
 
@@ -101,7 +139,12 @@ class KeptDataTest {
             if (has(Feature.ACCESS)) {
                 KeptAccess.goOn(client, addresses.getLast(), folder);
             }
-            if (count == 1 && !has(Feature.QUEUES)) {
+            if (release.compareTo(Released.V0_3_0) >= 0) {
+                KeptJournal.check(client);
+                KeptAdministration.goOn(client, addresses.getLast());
+                KeptArchive.goOn(client);
+                KeptQueue.goOn(session, folder);
+            } else if (count == 1) {
                 laterNamesAreStillFree(client);
             }
         }
@@ -163,15 +206,20 @@ class KeptDataTest {
     }
 
     private void write() throws IOException, InterruptedException {
-        var prefix = new ArrayList<>(inAnotherBoot());
+        var prefix = new ArrayList<>(onAnotherMachine());
         prefix.addAll(release.prefix());
-        try (var servers = new ServerProcesses(folder, count, this::host, _ -> prefix, settings())) {
+        try (var servers = new ServerProcesses(MOUNTED, count, this::host, _ -> prefix, settings(MOUNTED))) {
             servers.startAll();
             try (var session = new AdminSession(List.of(servers.address(1)))) {
                 var client = session.client();
                 KeptData.write(session, count);
                 KeptTransactions.write(session, count);
                 KeptAccess.write(client, folder);
+                KeptArchive.write(client, nodeFolders());
+                KeptJournal.write(client, nodeFolders());
+                KeptQueue.write(session, count, folder);
+                KeptAdministration.write(client);
+                Checkpoints.awaitCurrent(client);
                 if (count > 1) {
                     // The last one lags behind when all are killed.
                     servers.run(count).pause();
@@ -183,14 +231,24 @@ class KeptDataTest {
                 servers.run(id).killWithChildren();
             }
         }
+        for (var node : nodeFolders()) {
+            KeptJournal.losePower(node);
+        }
+    }
+
+    private List<Path> nodeFolders() {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(id -> folder.resolve("node-" + id))
+                .toList();
     }
 
     /// Nodes remember the kernel's boot id. With one of their own, the data open on the machine that wrote them as they
     /// do on any other.
-    private List<String> inAnotherBoot() throws IOException {
+    private List<String> onAnotherMachine() throws IOException {
         var bootId = Files.writeString(scratch.resolve("boot_id"), UUID.randomUUID() + "\n");
-        var script = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
-        return List.of("unshare", "--mount", "sh", "-c", script, bootId.toString());
+        var script = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && mount --bind \"$1\" " + MOUNTED
+                + " && hostname localhost && shift && exec \"$@\"";
+        return List.of("unshare", "--mount", "--uts", "sh", "-c", script, bootId.toString(), folder.toString());
     }
 
     /// The metadata contain these addresses.
@@ -198,11 +256,14 @@ class KeptDataTest {
         return "127.94." + count + "." + id;
     }
 
-    private List<String> settings() throws IOException {
+    private List<String> settings(Path root) throws IOException {
         var settings = new ArrayList<>(List.of("http.port=off", "log.cleaner.backoff.ms=100"));
         if (has(Feature.ACCESS)) {
             var token = Files.writeString(scratch.resolve("admin-token"), AdminSession.TOKEN);
             settings.addAll(List.of("auth.mode=on", "auth.admin.token.file=" + token));
+        }
+        if (has(Feature.ARCHIVE)) {
+            settings.addAll(KeptArchive.settings(root));
         }
         return settings;
     }

@@ -173,7 +173,7 @@ final class KeptTransactions {
         var client = session.client();
         var again = writeOnce(session);
         assertTrue(again.getRepeated() && again.getRecords(0).getBaseOffset() == 4, again::toString);
-        assertEquals(List.of(COMMITTED, WRITTEN, COMMITTED), committedValues(client));
+        assertEquals(List.of(COMMITTED, WRITTEN, COMMITTED), KeptData.committedValues(client, TOPIC));
         assertEquals(Map.of(orders(0), 11L, orders(1), 13L), offsets(client));
 
         var open = client.transactions().describe(OPEN).summary();
@@ -181,7 +181,9 @@ final class KeptTransactions {
         append(session, transaction, 0, 1);
         end(session, transaction, TransactionOutcome.TRANSACTION_OUTCOME_COMMIT);
         awaitUnfinished(client, List.of());
-        assertEquals(List.of(COMMITTED, WRITTEN, OPEN, PLAIN, OPEN, COMMITTED, OPEN, PLAIN), committedValues(client));
+        assertEquals(
+                List.of(COMMITTED, WRITTEN, OPEN, PLAIN, OPEN, COMMITTED, OPEN, PLAIN),
+                KeptData.committedValues(client, TOPIC));
         assertEquals(Map.of(orders(0), 11L, orders(1), 13L, orders(2), 14L), offsets(client));
     }
 
@@ -195,13 +197,6 @@ final class KeptTransactions {
                             .toList()
                             .equals(ids);
         });
-    }
-
-    /// In the order of partitions and offsets.
-    private static List<String> committedValues(WeirlogClient client) {
-        return KeptData.readToEnd(client, options(Isolation.READ_COMMITTED)).stream()
-                .map(record -> record.valueText().orElseThrow())
-                .toList();
     }
 
     private static Map<PartitionRef, Long> offsets(WeirlogClient client) {

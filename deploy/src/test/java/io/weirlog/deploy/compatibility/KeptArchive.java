@@ -1,0 +1,120 @@
+package io.weirlog.deploy.compatibility;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.client.GroupPosition;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.archive.Checkpoints;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Archived topics: one that has left the disks, a compacted one and a deleted one. A group has offsets in them.
+final class KeptArchive {
+    private static final String TIERED = "history";
+    private static final String COMPACTED = "prices";
+    private static final String DELETED = "mistake";
+    private static final String GROUP = "historians";
+    private static final int KEYS = 5;
+    private static final List<String> VALUES =
+            IntStream.range(0, 30).mapToObj(number -> "event " + number).toList();
+    private static final long POSITION = 17;
+
+    private KeptArchive() {}
+
+    /// The deleted topic stays in the store for ten years, the longest time there is.
+    static List<String> settings(Path folder) {
+        return List.of(
+                "archive.url=" + folder.resolve("archive"),
+                "archive.interval.ms=200",
+                "archive.checkpoint.interval.ms=1000",
+                "archive.keep.ms=" + Duration.ofDays(3_650).toMillis());
+    }
+
+    static void write(WeirlogClient client, List<Path> nodes) {
+        Checkpoints.awaitStore(client);
+        var tiered = Map.of("remote.storage.enable", "true", "local.retention.bytes", "0");
+        KeptData.create(client, TIERED, 1, nodes.size(), tiered);
+        KeptData.create(client, DELETED, 1, nodes.size(), tiered);
+        KeptData.create(
+                client,
+                COMPACTED,
+                1,
+                nodes.size(),
+                Map.of("remote.storage.enable", "true", "cleanup.policy", "compact"));
+        try (var producer = client.producer()) {
+            for (var topic : List.of(TIERED, COMPACTED, DELETED)) {
+                for (int end = 1; end <= VALUES.size(); end++) {
+                    var _ = producer.send(ProducerRecord.of(topic, "key-" + end % KEYS, VALUES.get(end - 1)));
+                    if (end % 10 == 0) {
+                        awaitArchived(client, topic, end);
+                    }
+                }
+            }
+        }
+        try (var producer = client.transactions(GROUP)) {
+            var position = GroupPosition.of(POSITION);
+            producer.run(transaction -> transaction.commit(
+                    GROUP, Map.of(new PartitionRef(TIERED, 0), position, new PartitionRef(DELETED, 0), position)));
+        }
+        await(
+                "only the archive has the first records",
+                () -> nodes.stream().noneMatch(node -> Files.exists(KeptData.firstSegment(node, TIERED))));
+        Checkpoints.awaitCurrent(client);
+        client.admin().deleteTopic(DELETED);
+    }
+
+    /// Reads the archive, restores the deleted topic, and adds an upload to the release's manifest.
+    static void goOn(WeirlogClient client) {
+        check(client);
+        restore(client, RestoreOptions.deletedTopic(DELETED));
+        checkTiered(client, DELETED);
+        try (var producer = client.producer()) {
+            producer.send(ProducerRecord.of(TIERED, "later")).join();
+        }
+        awaitArchived(client, TIERED, VALUES.size() + 1);
+        assertEquals(
+                Stream.concat(VALUES.stream(), Stream.of("later")).toList(), KeptData.committedValues(client, TIERED));
+    }
+
+    /// Restores the release's last checkpoint into an empty cluster.
+    static void restoreCluster(WeirlogClient client) {
+        restore(client, RestoreOptions.cluster("processes"));
+        check(client);
+    }
+
+    private static void restore(WeirlogClient client, RestoreOptions options) {
+        Checkpoints.awaitStore(client);
+        assertEquals(
+                List.of(),
+                client.backups()
+                        .restore(options, Duration.ofMinutes(2), _ -> {})
+                        .problems());
+    }
+
+    private static void check(WeirlogClient client) {
+        checkTiered(client, TIERED);
+        assertEquals(
+                VALUES.reversed().subList(0, KEYS),
+                KeptData.committedValues(client, COMPACTED).reversed().subList(0, KEYS));
+    }
+
+    private static void checkTiered(WeirlogClient client, String topic) {
+        assertEquals(VALUES, KeptData.committedValues(client, topic));
+        var position = client.groups().committed(GROUP).get(new PartitionRef(topic, 0));
+        assertEquals(POSITION, Objects.requireNonNull(position, topic).nextOffset());
+    }
+
+    private static void awaitArchived(WeirlogClient client, String topic, long end) {
+        await(topic + " is archived up to " + end, () -> Checkpoints.archivedRecords(client, topic) == end);
+    }
+}
