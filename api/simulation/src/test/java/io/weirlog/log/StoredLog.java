@@ -216,7 +216,7 @@ public record StoredLog(FaultyStorage disk, Path directory) {
     }
 
     /// Returns the log as the next start opens it, without changing this one.
-    private StoredLog afterReplay() throws IOException {
+    public StoredLog afterReplay() throws IOException {
         var folder = SmallFiles.directoryOf(directory);
         if (!disk.exists(folder.resolve(Journal.FILE))) {
             return this;

@@ -97,8 +97,6 @@ final class ReplicaOracle {
         before.view = view;
         switch (view) {
             case PartitionView.Leading leading -> {
-                cluster.losses.serves(copy.life(), copy.id());
-                cluster.damage.serves(copy.life(), copy.id());
                 noteEnd(before, leading.log());
                 if (!(former instanceof PartitionView.Leading same)
                         || !same.epoch().equals(leading.epoch())) {
@@ -107,8 +105,6 @@ final class ReplicaOracle {
                 leaderWatermark(copy, leading.epoch(), leading.log(), leading.highWatermark());
             }
             case PartitionView.Following following -> {
-                cluster.losses.serves(copy.life(), copy.id());
-                cluster.damage.serves(copy.life(), copy.id());
                 noteEnd(before, following.log());
                 if (former instanceof PartitionView.Leading leading) {
                     // Its last steps as a leader may belong to the same event.

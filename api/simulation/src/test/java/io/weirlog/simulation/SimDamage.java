@@ -129,8 +129,11 @@ final class SimDamage implements Activity {
         });
     }
 
+    /// The next start empties the journal, so the copy must include its appends.
     private static Backup backUp(Replica replica) throws IOException {
-        var disk = replica.node().disk();
+        var disk = new StoredLog(replica.node().disk(), replica.directory())
+                .afterReplay()
+                .disk();
         var files = new TreeMap<String, ByteBuffer>();
         for (var name : disk.list(replica.directory())) {
             files.put(name, ByteBuffer.wrap(disk.content(replica.directory().resolve(name))));
@@ -139,9 +142,9 @@ final class SimDamage implements Activity {
     }
 
     /// The operator's copy is outdated once the replica serves again.
-    void serves(SimLife life, TopicPartition id) {
-        backups.removeIf(backup ->
-                backup.replica().id().equals(id) && backup.replica().node().number() == life.number());
+    void look(SimLife life) {
+        backups.removeIf(backup -> backup.replica().node().number() == life.number()
+                && life.serves(backup.replica().id()));
     }
 
     /// Whether this broker may have a damaged end that it has not noticed yet.

@@ -133,6 +133,10 @@ final class SimLife extends SimHost {
         return broker == null ? Optional.empty() : partitions().view(id);
     }
 
+    boolean serves(TopicPartition id) {
+        return view(id).flatMap(SimReplica::logOf).isPresent();
+    }
+
     /// Whether its copy of a log has lost its end since the last time.
     boolean wasCut(TopicPartition id, Optional<PartitionView> view) {
         var before = endsSeen[id.partition()];
@@ -231,6 +235,8 @@ final class SimLife extends SimHost {
         if (!over) {
             LoggedErrors.check();
             cluster.oracle.replicas.look(this);
+            cluster.losses.look(this);
+            cluster.damage.look(this);
         }
     }
 

@@ -69,11 +69,19 @@ final class SimLosses implements Activity {
     /// Repeats until a loss has happened, or the faults end.
     private void copy(Fault kind) {
         var node = cluster.node(1 + random.nextInt(cluster.plan.nodes()));
-        var copy = new Copy(node, node.directories(), snapshot(node), replicasOn(node));
+        strikeLater(kind, new Copy(node, node.directories(), snapshot(node), replicasOn(node)));
+    }
+
+    /// A copy that is not outdated yet gets more time.
+    private void strikeLater(Fault kind, Copy copy) {
         world.after(copy.replicas().isEmpty() ? 100_000 : scaled(1_200_000 + random.nextInt(1_500_000)), () -> {
             try {
                 if (world.nowMicros() + scaled(AWAY_MICROS_MAX) < cluster.plan.calmMicros() && !strike(kind, copy)) {
-                    copy(kind);
+                    if (copy.replicas().isEmpty() || random.nextInt(3) == 0) {
+                        copy(kind);
+                    } else {
+                        strikeLater(kind, copy);
+                    }
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -238,9 +246,9 @@ final class SimLosses implements Activity {
 
     /// A replica that serves again has got over its loss. The operator's copy is outdated from then on, and later
     /// damage is for the brokers to repair.
-    void serves(SimLife life, TopicPartition id) {
-        harmed.removeIf(
-                each -> each.replica().id().equals(id) && each.node().life().equals(Optional.of(life)));
+    void look(SimLife life) {
+        harmed.removeIf(each -> each.node().number() == life.number()
+                && life.serves(each.replica().id()));
     }
 
     /// Whether a log of this broker is out of service because of its loss.

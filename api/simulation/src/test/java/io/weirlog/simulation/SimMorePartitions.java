@@ -27,7 +27,12 @@ final class SimMorePartitions implements Activity {
         cluster.metadata.propose(
                 new MetadataCommand.CreatePartitions(
                         cluster.metadata.newRequest(), new TopicRef.ByName(ClusterSim.TOPIC_NAME), wanted, List.of()),
-                _ -> {});
+                _ -> {
+                    // The controller refuses while too few brokers are in service.
+                    if (!cluster.isCalm() && cluster.partitionIds().size() == cluster.plan.partitions()) {
+                        world.after(200_000, this::add);
+                    }
+                });
     }
 
     @Override

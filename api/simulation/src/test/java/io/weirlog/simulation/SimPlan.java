@@ -84,7 +84,8 @@ record SimPlan(
     private static int percent(Ingredient ingredient, int faultPercent) {
         return switch (ingredient) {
             case Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES -> 70;
-            case Operation.TOPIC_RESTORES -> 60;
+            case Operation.TOPIC_RESTORES -> 80;
+            case Operation.BALANCING -> 35;
             case Fault.UNCLEAN_ELECTION, Fault.BATCH_BITS, Fault.FULL_DISK -> 35;
             case Fault.SLOW_DISK, Fault.OLDER_FOLDER, Fault.SHORT_SEGMENT, Fault.DAMAGED_TAIL -> faultPercent + 8;
             case Workload.QUEUES -> 20;
