@@ -63,6 +63,35 @@ class GateTest extends StandIns {
     }
 
     @Test
+    void beyondItsBudgetItPrefersClassesWithoutRealProcesses() throws Exception {
+        checkout.testClass("log", "LastTest", "long");
+        for (var name : List.of("ATest", "BTest", "CTest", "DTest")) {
+            checkout.testClass("deploy", name, "long");
+        }
+        checkout.run("mv .ci/long .ci/real").success();
+        checkout.program(".ci/long", "exec .ci/real \"$1\" $(($2 - 3600))");
+        assertEnds(0, ".ci/run", "8 of 12 classes passed");
+        assertEquals(
+                List.of(),
+                begun().stream().filter(name -> name.matches(".Test")).toList());
+    }
+
+    @Test
+    void itsStepsCanReadAnInputThatWasClosed() throws Exception {
+        checkout.program(".ci/without-tools", "cat && echo 'the input is empty'; exit 1");
+        assertEnds(1, "bash .ci/run <&-", "the input is empty");
+    }
+
+    /// The installation generates this file while the gate builds.
+    @Test
+    void theSweepDoesNotBuildAgainForAFileOfTheNodeLibrary() throws Exception {
+        assertEnds(0, "./check build");
+        checkout.write("api/node/src/contract.ts", "");
+        assertEnds(0, "./check sim");
+        assertEquals(List.of("build"), begun());
+    }
+
+    @Test
     void tooFewClassesFailItAndSkippedOnesDoNotCount() throws Exception {
         checkout.testClass("log", "SkippedTest", "long");
         assertEnds(1, ".ci/run", "RAN TOO LITTLE", "FAILED: the long tier");

@@ -106,6 +106,15 @@ class LongTierTest extends StandIns {
     }
 
     @Test
+    void aClassThatMayBuildReleasesHasTwiceTheTime() throws Exception {
+        checkout.testClass("deploy", "ATest", "long");
+        checkout.write(checkout.testClass("deploy", "BTest"), "@Tag(\"long\")\n@Needs(Tool.RELEASED_VERSION)\n");
+        checkout.program("jdk/bin/timeout", "echo $2 >>deadlines; shift 2; exec \"$@\"");
+        assertEnds(0, "./check all");
+        assertEquals(List.of("900", "1800"), checkout.lines("deadlines"));
+    }
+
+    @Test
     void aClassThatExitsWithoutItsCountsFails() throws Exception {
         checkout.testClass("log", "ExitingTest", "long");
         assertEnds(1, "./check all", "FAILED: ExitingTest");
