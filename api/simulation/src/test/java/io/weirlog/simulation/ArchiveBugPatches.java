@@ -48,21 +48,6 @@ final class ArchiveBugPatches {
         };
     }
 
-    /// See [BugPatches#mayShow].
-    static boolean mayShow(Bug bug, SimPlan plan, ArchivePlan archive) {
-        return switch (bug) {
-            case ARCHIVED_BY_FORMER_LEADER, LEADER_ENDS_BEFORE_ARCHIVE, LEADER_OF_OTHER_LINEAGE -> plan.unclean();
-            case ARCHIVED_WITHOUT_ABORTS -> plan.transactions();
-            case DELETED_BEFORE_FIRST_HEAD -> archive.switches();
-            case DELETED_TOPIC_SWEPT_AT_ONCE -> plan.has(Operation.TOPIC_RESTORES);
-            case LOCAL_COPY_COUNTED_TWICE -> archive.retentionBytes().isPresent();
-            case ARCHIVED_ON_FORMER_HEAD, BACKUP_MISSES_TOMBSTONES -> plan.compacted();
-            case TAIL_COPIED_WITHOUT_PRODUCERS ->
-                !plan.compacted() && (plan.has(Fault.WIPE) || plan.has(Operation.BROKER_MOVES));
-            default -> true;
-        };
-    }
-
     private static Patch former(String target, String method, String callee, String helper) {
         return new Patch.Redirect(target, method, callee, FaultyArchive.class.getName(), helper);
     }

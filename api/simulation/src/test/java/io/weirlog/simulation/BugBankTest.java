@@ -7,23 +7,27 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Puts each known bug back, and searches for a seed that fails with it and passes without it. A search skips the
-/// seeds whose plans cannot show its bug, and does not count them.
+/// Puts each known bug back, and searches for a seed that fails with it and passes without it. [BugSeeds] chooses
+/// the seeds to try.
 @Tag("long")
 class BugBankTest {
     private static final long FROM = Long.getLong("weirlog.bugs.from", 1);
-    private static final int SEEDS_MAX = Integer.getInteger("weirlog.bugs.seeds", 5_000);
+    private static final int SEEDS_MAX = Integer.getInteger("weirlog.bugs.seeds", 400);
     private static final int THREADS =
             Integer.getInteger("weirlog.bugs.threads", Runtime.getRuntime().availableProcessors());
+
+    /// Several bugs are often found by the same seed.
+    private final Map<Long, Boolean> soundSeeds = new ConcurrentHashMap<>();
 
     @Test
     void theSwarmFindsEveryKnownBug() {
@@ -33,7 +37,9 @@ class BugBankTest {
                 : Stream.of(only.split(",")).map(Bug::valueOf);
         var searches = new EnumMap<Bug, CompletableFuture<OptionalInt>>(Bug.class);
         try (var threads = Executors.newFixedThreadPool(THREADS)) {
-            bugs.forEach(bug -> searches.put(bug, CompletableFuture.supplyAsync(() -> search(bug), threads)));
+            BugSeeds.choose(bugs.toList(), FROM, SEEDS_MAX)
+                    .forEach((bug, chosen) ->
+                            searches.put(bug, CompletableFuture.supplyAsync(() -> search(bug, chosen), threads)));
         }
         var seeds = new ArrayList<Integer>();
         var missed = new ArrayList<Bug>();
@@ -48,26 +54,27 @@ class BugBankTest {
     }
 
     /// Returns how many seeds it ran to find the bug.
-    private static OptionalInt search(Bug bug) {
-        var seeds = LongStream.range(FROM, FROM + 1_000L * SEEDS_MAX)
-                .filter(seed -> BugPatches.mayShow(bug, SimPlan.of(seed)))
-                .iterator();
-        for (var tried = 1; tried <= SEEDS_MAX && seeds.hasNext(); tried++) {
-            var seed = seeds.nextLong();
-            var failure = SimRun.of(seed, Optional.of(bug), Optional.empty()).failure();
-            if (failure.isEmpty()) {
+    private OptionalInt search(Bug bug, List<Long> seeds) {
+        for (var tried = 1; tried <= seeds.size(); tried++) {
+            long seed = seeds.get(tried - 1);
+            var failure = SimRun.patched(seed, Optional.of(bug)).failure();
+            if (failure.isEmpty() || !soundSeeds.computeIfAbsent(seed, BugBankTest::passesWithoutBug)) {
                 continue;
             }
-            if (SimRun.of(seed).failure().isPresent()) {
-                System.out.println("seed " + seed + " fails without a bug");
-            } else if (failure.get() instanceof AssertionError found) {
+            if (failure.get() instanceof AssertionError found) {
                 System.out.printf("%s: found after %d seeds, by seed %d: %s%n", bug, tried, seed, found.getMessage());
                 return OptionalInt.of(tried);
             } else {
                 throw new IllegalStateException(bug + " breaks the simulator in seed " + seed, failure.get());
             }
         }
-        System.out.println(bug + ": not found");
+        System.out.println(bug + ": not found in " + seeds.size() + " seeds");
         return OptionalInt.empty();
+    }
+
+    private static boolean passesWithoutBug(long seed) {
+        var failure = SimRun.patched(seed, Optional.empty()).failure();
+        failure.ifPresent(cause -> System.out.println("seed " + seed + " fails without a bug: " + cause));
+        return failure.isEmpty();
     }
 }

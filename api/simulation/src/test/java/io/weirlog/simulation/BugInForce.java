@@ -1,7 +1,6 @@
 package io.weirlog.simulation;
 
 import io.weirlog.replication.core.Bug;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Which known bug the classes have that this thread runs: patched classes ask for it. So all searches share one
@@ -11,12 +10,12 @@ public final class BugInForce {
 
     private BugInForce() {}
 
-    static void set(Bug bug) {
+    static void set(@Nullable Bug bug) {
         BUG.set(bug);
     }
 
-    public static Bug bug() {
-        return Objects.requireNonNull(BUG.get());
+    public static @Nullable Bug bug() {
+        return BUG.get();
     }
 
     public static boolean is(Bug bug) {

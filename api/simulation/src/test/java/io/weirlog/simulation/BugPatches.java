@@ -1,6 +1,5 @@
 package io.weirlog.simulation;
 
-import io.weirlog.common.Durability;
 import io.weirlog.replication.core.Bug;
 import java.util.Arrays;
 import java.util.List;
@@ -36,54 +35,6 @@ final class BugPatches {
                         .collect(Collectors.toMap(bug -> bug, BugPatches::of, (one, _) -> one, TreeMap::new)));
     }
 
-    /// Whether a run of this kind can show the bug at all: others need not be tried.
-    static boolean mayShow(Bug bug, SimPlan plan) {
-        return switch (bug) {
-            case DROPPED_DELETES_NOT_NOTED, EPOCHS_NOTED_TOO_LATE -> plan.compacted();
-            case ACKNOWLEDGE_UNSYNCED -> plan.durability() == Durability.FSYNC;
-            case WIPED_DISK_KEEPS_IDENTITY -> plan.durability() == Durability.FSYNC && plan.has(Fault.WIPE);
-            case CRASHED_REPLICAS_LEAVE ->
-                plan.durability() == Durability.FSYNC
-                        && (plan.has(Fault.LAST_CRASH) || plan.has(Fault.LOSSY_CRASH_OF_ALL));
-            case FORGET_UNKNOWN_OUTCOME -> plan.has(Fault.LOST_PROPOSALS) && plan.inSyncMin() == 1;
-            // The watermark has to stand still while the follower is away.
-            case KEEP_ACKNOWLEDGEMENTS ->
-                plan.durability() == Durability.PAGE_CACHE
-                        && plan.has(Fault.CRASH_AND_CUT)
-                        && plan.inSyncMin() == plan.replicas()
-                        && plan.lagMillis() > plan.scaled(900);
-            case GRANTED_SET_COUNTS_AT_ONCE -> plan.has(Operation.CONFIG_CHANGES);
-            case LET_GO_WITHIN_EPOCH, SNAPSHOT_TAKES_NOTHING_AWAY, UNLIMITED_MOVES_STAND_STILL ->
-                plan.has(Operation.BROKER_MOVES);
-            case HUNG_LEADER_STAYS, HUNG_REPLICA_REJOINS, SLOW_ALIKE_LEAVE -> plan.has(Fault.HANGS);
-            case REPEATED_BATCH_TAKEN_FOR_SAFE, PRODUCERS_NOT_CUT -> plan.has(Workload.IDEMPOTENT_WRITES);
-            case TOPICS_OF_OLD_INDEX -> plan.groups();
-            case DAMAGE_NOT_REPAIRED, DECODED_UNCHECKED, BASE_OFFSET_BELIEVED -> plan.has(Fault.BATCH_BITS);
-            case DAMAGE_FAILS_DIRECTORY -> plan.has(Fault.BATCH_BITS) || plan.has(Fault.READ_ERRORS);
-            case SHORT_LOG_TRUSTED -> !plan.among(Fault.LOSSES).isEmpty() && !plan.has(Fault.OLDER_DISK);
-            case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK);
-            case TRANSACTION_BEGINS_UNCONFIRMED,
-                    CONFIRMED_BEFORE_MARKER,
-                    LATE_MARKER_ENDS_NEXT,
-                    UNDECIDED_TAKEN_FOR_COMMITTED,
-                    WATERMARK_READ_TWICE,
-                    OPEN_TRANSACTIONS_NOT_IN_SNAPSHOT,
-                    MARKER_LOST_WITH_LEADER,
-                    TRANSACTIONS_OF_FORMER_COORDINATOR,
-                    MARKERS_BEFORE_DECISION_IS_SAFE,
-                    FENCED_PRODUCER_JOINS,
-                    LATE_END_HITS_NEXT,
-                    COMMIT_AFTER_TIMEOUT_CONFIRMED,
-                    NEXT_BEGINS_BEFORE_MARKERS -> plan.transactions();
-            case COMPACTED_BEFORE_DECIDED -> plan.transactions() && plan.compacted();
-            case ENDS_FORGOTTEN_BY_GROUPS, OFFSETS_BEFORE_COMMIT -> plan.transactions() && plan.groups();
-            default ->
-                plan.archive()
-                        .map(archive -> ArchiveBugPatches.mayShow(bug, plan, archive))
-                        .orElseGet(() -> ArchiveBugPatches.of(bug).isEmpty());
-        };
-    }
-
     private static List<Patch> of(Bug bug) {
         return switch (bug) {
             case EPOCH_NOT_PERSISTED -> List.of(new Patch.Skip("io.weirlog.log.PartitionLog", "beginEpoch"));
@@ -106,7 +57,8 @@ final class BugPatches {
                         "answerAtOnce"));
             case SHORT_LOG_TRUSTED ->
                 List.of(new Patch.Returns("io.weirlog.replication.partition.ShortLog", "mayServe", true));
-            case OLDER_DIRECTORY_TRUSTED ->
+            // A wiped directory that keeps its identity would still be recognised as an older copy.
+            case OLDER_DIRECTORY_TRUSTED, WIPED_DISK_KEEPS_IDENTITY ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.GenerationRules", "hasOlderCopy", false));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
                 List.of(new Patch.Skip("io.weirlog.server.partition.BrokerMetadataPublisher", "letGo"));

@@ -72,8 +72,9 @@ final class BuggySwitches extends SimSwitches {
             var now = state.topics()
                     .byId(change.partition().topicId())
                     .flatMap(topic -> topic.partition(change.partition().partition()))
-                    .orElseThrow();
-            changes.add(new IsrChange(change.partition(), change.leaderEpoch(), now.partitionEpoch(), change.inSync()));
+                    .map(PartitionImage::partitionEpoch)
+                    .orElse(change.partitionEpoch());
+            changes.add(new IsrChange(change.partition(), change.leaderEpoch(), now, change.inSync()));
         }
         return new MetadataCommand.AlterIsr(alter.requestId(), alter.leader(), alter.leaderBrokerEpoch(), changes);
     }

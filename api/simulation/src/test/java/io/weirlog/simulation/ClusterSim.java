@@ -216,6 +216,7 @@ public final class ClusterSim {
         world.say(plan::toString);
         activities.addAll(List.of(new SimReaders(this), new SimLookups(this), new SimConsumers(this)));
         activities.addAll(List.of(faults, losses, damage, hangs, rot, new SimRivals(this), new SoundnessCheck(this)));
+        activities.add(new SimAmbushes(this));
         Stream.of(Operation.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         Stream.of(Workload.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         activities.add(new SimCommittedReaders(this));

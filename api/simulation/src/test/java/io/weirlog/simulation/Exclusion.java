@@ -38,6 +38,10 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
         return ALL.stream().anyMatch(each -> each.names(one, other) || each.names(other, one));
     }
 
+    static List<Ingredient> excludedBy(Ingredient one) {
+        return Ingredient.all().stream().filter(other -> separates(one, other)).toList();
+    }
+
     private boolean names(Ingredient one, Ingredient other) {
         return these.contains(one) && those.contains(other);
     }

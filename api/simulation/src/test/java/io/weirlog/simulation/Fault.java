@@ -36,6 +36,8 @@ enum Fault implements Ingredient {
     /// The power of one node goes. When it is back it reaches the controller, but not the other brokers, or
     /// does not hear them.
     CRASH_AND_CUT,
+    /// See [Ambush].
+    AMBUSHES,
     /// See [SimRivals].
     UNCLEAN_ELECTION,
     /// See [SimHangs].

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Where `target` makes an object of the class `made`, it makes one of `subclass` instead, whose constructor takes
-/// one more argument: the bug in force. The subclass knows what to do wrong for each.
+/// one more argument: the bug in force, or null. The subclass knows what to do wrong for each.
 record Replacement(String target, String made, String subclass) {
     /// `target` with the replacement.
     byte[] apply(byte[] bytes) {

@@ -47,21 +47,21 @@ final class SimBrokerMoves implements Activity {
         Collections.shuffle(brokers, random);
         var count = cluster.latestPartition(partition).settledReplicas().size();
         var target = Optional.of(List.copyOf(brokers.subList(0, count)));
-        move(partition, target);
+        move(cluster, partition, target);
         if (random.nextInt(3) == 0) {
             // Called off and begun again at once: some may not hear of the former.
             var callOffMicros = 10_000L + random.nextInt(300_000);
-            world.after(callOffMicros, () -> move(partition, Optional.empty()));
-            world.after(callOffMicros + random.nextInt(100_000), () -> move(partition, target));
+            world.after(callOffMicros, () -> move(cluster, partition, Optional.empty()));
+            world.after(callOffMicros + random.nextInt(100_000), () -> move(cluster, partition, target));
         }
     }
 
-    private void move(TopicPartition partition, Optional<List<BrokerId>> target) {
+    static void move(ClusterSim cluster, TopicPartition partition, Optional<List<BrokerId>> target) {
         var move = new ReplicaMove(partition, target);
         cluster.metadata.propose(
                 new MetadataCommand.AlterReassignments(cluster.metadata.newRequest(), List.of(move), false), _ -> {
                     if (cluster.latestPartition(partition).reassignment().isPresent()) {
-                        world.tookEffect(Operation.BROKER_MOVES);
+                        cluster.world.tookEffect(Operation.BROKER_MOVES);
                     }
                 });
     }

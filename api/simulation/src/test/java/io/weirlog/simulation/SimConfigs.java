@@ -48,6 +48,9 @@ final class SimConfigs {
         if (plan.has(Operation.BALANCING)) {
             keys.put("balance.dead.broker.timeout", "1s");
         }
+        if (!plan.throttlesMoves()) {
+            keys.put("reassignment.bytes.per.second", "unlimited");
+        }
         plan.archive().ifPresent(_ -> keys.putAll(ARCHIVE));
         return LOADED.computeIfAbsent(keys, SimConfigs::load);
     }

@@ -57,7 +57,7 @@ record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
         return new ReplicaManager(
                 life.id(),
                 life.disk(),
-                node.partitionsConfig(config.room()),
+                node.partitionsConfig(config),
                 clock(),
                 new SimTransport(life.cluster, life),
                 controller,

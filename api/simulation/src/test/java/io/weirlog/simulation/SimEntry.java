@@ -19,7 +19,7 @@ public final class SimEntry {
     /// @throws AssertionError if an oracle or an invariant of the product is violated
     public static Map<String, Long> run(long seed, Optional<String> bug, Optional<PrintStream> story) {
         var known = bug.map(Bug::valueOf);
-        known.ifPresent(BugInForce::set);
+        BugInForce.set(known.orElse(null));
         story.ifPresent(_ -> LoggedErrors.logEverything());
         var cluster =
                 new ClusterSim(seed, known.<SimSwitches>map(BuggySwitches::new).orElseGet(SimSwitches::new), story);

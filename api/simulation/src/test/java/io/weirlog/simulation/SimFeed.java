@@ -19,6 +19,7 @@ final class SimFeed implements MetadataFeed {
     private final List<Told> listeners = new ArrayList<>();
     private int position;
     private boolean dispatching;
+    private long stalledUntilMicros;
 
     private static final class Told {
         final MetadataListener listener;
@@ -61,6 +62,11 @@ final class SimFeed implements MetadataFeed {
         }
     }
 
+    /// Tells the listeners nothing until then, as if one of them were slow.
+    void stall(long untilMicros) {
+        stalledUntilMicros = untilMicros;
+    }
+
     private void dispatch() {
         if (!dispatching) {
             dispatching = true;
@@ -70,6 +76,10 @@ final class SimFeed implements MetadataFeed {
 
     /// One listener after the other, as the one thread of the real feed does.
     private void tellNext() {
+        if (host.nowMicros() < stalledUntilMicros) {
+            host.after(stalledUntilMicros - host.nowMicros(), this::tellNext);
+            return;
+        }
         dispatching = false;
         for (var told : listeners) {
             if (told.upTo < position) {

@@ -12,6 +12,8 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /// The metadata quorum as a model: one linear log, the real machine behind it. Proposals may get lost before or
 /// after they are committed, or be committed twice; nobody but the log knows which.
@@ -25,6 +27,8 @@ final class SimMetadata {
     private final List<MetadataCommand> underWay = new ArrayList<>();
     private final SimSwitches switches;
     private final BiConsumer<MetadataState, List<MetadataEvent>> committed;
+    private Predicate<MetadataCommand> intercepted = _ -> false;
+    private LongSupplier interception = () -> 0;
     private boolean lossy;
     private long awayUntilMicros;
     private long requests;
@@ -111,8 +115,33 @@ final class SimMetadata {
                         : 0;
     }
 
+    /// Runs an action at the next proposal that matches, in place of any earlier interception.
+    ///
+    /// @param action returns the delay of the proposal in microseconds, or 0 to leave it alone
+    void intercept(Predicate<MetadataCommand> matches, LongSupplier action) {
+        intercepted = matches;
+        interception = action;
+    }
+
     void propose(MetadataCommand command, Consumer<Outcome> answer) {
         count(command);
+        var lateMicros = 0L;
+        if (intercepted.test(command)) {
+            world.count("proposal intercepted");
+            intercepted = _ -> false;
+            lateMicros = interception.getAsLong();
+        }
+        if (lateMicros == 0) {
+            send(command, answer);
+        } else if (random.nextBoolean()) {
+            applyIn(command, lateMicros, () -> answered(command, 200, answer));
+        } else {
+            world.after(random.nextLong(lateMicros), () -> answer.accept(new Outcome.Failed(false)));
+            applyIn(command, lateMicros, () -> apply(command));
+        }
+    }
+
+    private void send(MetadataCommand command, Consumer<Outcome> answer) {
         var there = 500 + random.nextInt(5_000);
         var back = 200 + random.nextInt(3_000);
         var fate = lossy || isAway() ? random.nextInt(6) : 5;

@@ -12,6 +12,8 @@ final class SimNetwork {
     private final SimWorld world;
     private final Random random;
     private final boolean[][] cut;
+    private final long[][] stalledUntilMicros;
+    private final long[] batchesStalledUntilMicros;
     private final List<Connection> connections = new ArrayList<>();
     /// The streams that a cut link has broken, and whose followers do not know yet.
     private final List<Connection> silent = new ArrayList<>();
@@ -49,11 +51,17 @@ final class SimNetwork {
             send(to, from, false, delivery);
         }
 
+        /// The next message to the follower waits for the end of [#stallBatches], with all behind it.
+        void holdBatches() {
+            lastBack = Math.max(lastBack, batchesStalledUntilMicros[from]);
+        }
+
         private void send(int source, int target, boolean there, Runnable delivery) {
             if (broken) {
                 return;
             }
-            var at = Math.max(there ? lastThere : lastBack, world.nowMicros() + delay()) + 1;
+            var leavesAt = Math.max(world.nowMicros(), stalledUntilMicros[source][target]);
+            var at = Math.max(there ? lastThere : lastBack, leavesAt + delay()) + 1;
             if (there) {
                 lastThere = at;
             } else {
@@ -99,6 +107,8 @@ final class SimNetwork {
         this.world = world;
         this.random = world.random("network");
         this.cut = new boolean[nodes + 1][nodes + 1];
+        this.stalledUntilMicros = new long[nodes + 1][nodes + 1];
+        this.batchesStalledUntilMicros = new long[nodes + 1];
     }
 
     long delay() {
@@ -116,6 +126,20 @@ final class SimNetwork {
 
     void slowFor(long micros) {
         slowUntilMicros = world.nowMicros() + micros;
+    }
+
+    /// Delays replication in one direction, without breaking a connection.
+    void stall(int from, int to, long untilMicros) {
+        stalledUntilMicros[from][to] = untilMicros;
+    }
+
+    /// Stalls each stream to a follower at its next batches, like a link that drops large packets.
+    void stallBatches(int follower, long untilMicros) {
+        batchesStalledUntilMicros[follower] = untilMicros;
+    }
+
+    boolean areBatchesStalled(int follower) {
+        return world.nowMicros() < batchesStalledUntilMicros[follower];
     }
 
     boolean isCut(int from, int to) {

@@ -12,7 +12,6 @@ import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.sync.SyncConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -178,7 +177,7 @@ final class SimNode {
     }
 
     /// Returns sizes and intervals that are smaller than a configuration allows.
-    ReplicaManagerConfig partitionsConfig(DiskSpace room) {
+    ReplicaManagerConfig partitionsConfig(ReplicaManagerConfig configured) {
         return new ReplicaManagerConfig(
                 folders.stream().map(DataDirectory::of).toList(),
                 1 + number % 2,
@@ -190,8 +189,8 @@ final class SimNode {
                 Duration.ofMillis(cluster.plan.lagMillis()),
                 Duration.ofSeconds(1),
                 new CleanerConfig(1, 1 << 16, OptionalLong.empty(), Duration.ofMillis(700)),
-                number % 3 == 0 ? OptionalLong.empty() : OptionalLong.of(10_000_000),
-                room);
+                configured.reassignmentBytesPerSecond(),
+                configured.room());
     }
 
     boolean isDiskFull() {

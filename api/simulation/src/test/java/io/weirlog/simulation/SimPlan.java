@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The choices of a seed: the cluster, its ingredients and its pace. Each run has only some of the ingredients, so that
@@ -32,8 +33,19 @@ record SimPlan(
         int syncMicros,
         int appendEveryMicros,
         int inFlightMax,
+        boolean throttlesMoves,
+        Optional<Ambush> ambush,
         Optional<ArchivePlan> archive) {
     static final int PARTITIONS_MAX = 3;
+
+    /// The chances for each density of faults. They are computed once, because [BugSeeds] draws many plans.
+    private static final List<List<Chance>> CHANCES = IntStream.range(8, 36)
+            .mapToObj(faultPercent -> Ingredient.all().stream()
+                    .map(each -> new Chance(each, percent(each, faultPercent), Exclusion.excludedBy(each)))
+                    .toList())
+            .toList();
+
+    private record Chance(Ingredient ingredient, int percent, List<Ingredient> excluded) {}
 
     static SimPlan of(long seed) {
         // The first numbers of neighbouring seeds are related.
@@ -57,6 +69,8 @@ record SimPlan(
                 200 + random.nextInt(3000),
                 20_000 + random.nextInt(200_000),
                 random.nextInt(4) == 0 ? 2 + random.nextInt(4) : 1,
+                random.nextInt(3) > 0,
+                ingredients.contains(Fault.AMBUSHES) ? Optional.of(Ambush.draw(random, ingredients)) : Optional.empty(),
                 ingredients.contains(Workload.ARCHIVE)
                         ? Optional.of(ArchivePlan.of(random, ingredients))
                         : Optional.empty());
@@ -64,14 +78,13 @@ record SimPlan(
 
     /// The order is random, so that either side of an exclusion can win. A draw without a writer is repeated.
     private static Set<Ingredient> draw(Random random) {
-        var faultPercent = 8 + random.nextInt(28);
-        var candidates = new ArrayList<>(Ingredient.all());
+        var candidates = new ArrayList<>(CHANCES.get(random.nextInt(CHANCES.size())));
+        candidates.removeIf(candidate -> random.nextInt(100) >= candidate.percent());
         Collections.shuffle(candidates, random);
         var drawn = new LinkedHashSet<Ingredient>();
         for (var candidate : candidates) {
-            if (random.nextInt(100) < percent(candidate, faultPercent)
-                    && drawn.stream().noneMatch(other -> Exclusion.separates(candidate, other))) {
-                drawn.add(candidate);
+            if (Collections.disjoint(drawn, candidate.excluded())) {
+                drawn.add(candidate.ingredient());
             }
         }
         return Stream.of(Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES, Workload.TRANSACTIONS)
@@ -92,6 +105,7 @@ record SimPlan(
             case Workload _ -> 33;
             case Operation _ -> 25;
             case Fault fault when Fault.OF_STORE.contains(fault) -> 60;
+            case Fault.AMBUSHES -> 35;
             case Fault fault when Fault.LAST.contains(fault) -> 8;
             case Fault _ -> faultPercent;
         };
@@ -99,6 +113,10 @@ record SimPlan(
 
     boolean has(Ingredient ingredient) {
         return ingredients.contains(ingredient);
+    }
+
+    boolean has(Ambush kind) {
+        return ambush.orElse(null) == kind;
     }
 
     /// Returns those of the faults that this run has.

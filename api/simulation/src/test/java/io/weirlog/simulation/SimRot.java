@@ -43,7 +43,7 @@ final class SimRot implements Activity {
         world.after(1 + random.nextInt(2 * everyMicros), () -> {
             if (!cluster.isCalm()) {
                 start();
-                strike(kinds.get(random.nextInt(kinds.size())));
+                strike(any(kinds), any(SimReplica.all(cluster)), false);
             }
         });
     }
@@ -65,8 +65,12 @@ final class SimRot implements Activity {
         return cluster.nodes().stream().anyMatch(each -> each.disk().faults().hasCrashed());
     }
 
-    private void strike(Fault kind) {
-        var replica = any(SimReplica.all(cluster));
+    /// See [Ambush#ROT_AFTER_ROLL].
+    void strikeRolledSegment() {
+        strike(Fault.BATCH_BITS, any(SimReplica.ofMainTopic(cluster)), true);
+    }
+
+    private void strike(Fault kind, SimReplica replica, boolean afterRoll) {
         var node = replica.node();
         if (isAnyCrashing()) {
             return; // That life ends with the event that is running.
@@ -79,7 +83,7 @@ final class SimRot implements Activity {
         }
         boolean flipped;
         try (var _ = node.disk().faults().spared()) {
-            flipped = kind == Fault.BATCH_BITS ? flipInBatch(replica) : flipInOtherFile(replica);
+            flipped = kind == Fault.BATCH_BITS ? flipInBatch(replica, afterRoll) : flipInOtherFile(replica);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -183,22 +187,26 @@ final class SimRot implements Activity {
         return Character.isDigit(name.charAt(0)) ? name.substring(name.indexOf('.')) : name;
     }
 
-    private boolean flipInBatch(SimReplica replica) throws IOException {
+    private boolean flipInBatch(SimReplica replica, boolean afterRoll) throws IOException {
         var node = replica.node();
         var directory = replica.directory();
         var files = directory.isEmpty()
                 ? List.<Path>of()
                 : new StoredLog(node.disk(), directory.get()).segments(0, Long.MAX_VALUE);
+        if (afterRoll) {
+            files = files.reversed().stream().skip(1).limit(1).toList();
+        }
         var batches = files.isEmpty() ? List.<Stored>of() : flips.batches(node, any(files));
         if (batches.isEmpty()) {
             return false;
         }
         // Readers, followers and retention meet the last batch most often.
-        var index = random.nextInt(4) == 0 ? batches.size() - 1 : random.nextInt(batches.size());
+        var index = afterRoll || random.nextInt(4) == 0 ? batches.size() - 1 : random.nextInt(batches.size());
         var stored = batches.get(index);
         var sizeBytes = stored.bytes().limit();
         // The fields that the CRC leaves out get more than their share.
-        var bit = random.nextInt(Byte.SIZE * (random.nextInt(3) == 0 ? BatchFormat.ATTRIBUTES_AT : sizeBytes));
+        var bit = random.nextInt(
+                Byte.SIZE * (afterRoll || random.nextInt(3) == 0 ? BatchFormat.ATTRIBUTES_AT : sizeBytes));
         var sound = ByteBuffer.allocate(sizeBytes).put(0, stored.bytes(), 0, sizeBytes);
         var flip = FlippedBatch.of(replica, sound, bit);
         if (stored.flip().isPresent()

@@ -11,6 +11,9 @@ import java.util.function.Consumer;
 abstract class SimStep<T> {
     static final long GIVE_UP_MICROS = 6_000_000;
 
+    /// Whether it is given up sooner than usual.
+    final boolean isHasty;
+
     private final SimWorld world;
     private final Random random;
     private final long giveUpMicros;
@@ -31,6 +34,7 @@ abstract class SimStep<T> {
     SimStep(SimWorld world, Random random, long patienceMicros) {
         this.world = world;
         this.random = random;
+        this.isHasty = patienceMicros < GIVE_UP_MICROS;
         this.giveUpMicros = world.nowMicros() + patienceMicros;
     }
 

@@ -78,7 +78,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
                     }
                 },
                 Optional.of(GatePort.of(
-                        cluster.transactions.confirmations(life, transaction),
+                        cluster.transactions.confirmations(life, transaction, isHasty),
                         transaction.id,
                         transaction.producer.id(),
                         transaction.producer.epoch(),

@@ -42,7 +42,7 @@ final class SimTransactionalOffsets extends SimStep<Boolean> {
         coordinator().ifPresent(asked -> {
             var producer = transaction.producer;
             var _ = cluster.transactions
-                    .confirmations(asked, transaction)
+                    .confirmations(asked, transaction, isHasty)
                     .confirm(transaction.id, producer.id(), producer.epoch(), coordinated, transaction.rises)
                     .thenAccept(confirmation -> {
                         switch (confirmation) {

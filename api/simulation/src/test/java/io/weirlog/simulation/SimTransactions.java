@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -46,6 +47,7 @@ final class SimTransactions implements Activity {
     private final TransactionDeadlines deadlines = new TransactionDeadlines();
     private final List<SimTransactor> producers = new ArrayList<>();
     private final Map<Long, SimTransaction> byValue = new HashMap<>();
+    private BiConsumer<SimNode, SimTransactor> atEnd = (_, _) -> {};
     private long restMicros = Long.MAX_VALUE;
 
     SimTransactions(ClusterSim cluster) {
@@ -236,11 +238,24 @@ final class SimTransactions implements Activity {
                 : Optional.empty();
     }
 
+    /// Runs an action once, with the coordinator and the producer, when the next request to end a transaction is sent.
+    void atNextEnd(BiConsumer<SimNode, SimTransactor> action) {
+        atEnd = action;
+    }
+
+    private SimTransactor owner(String id) {
+        return producers.stream().filter(each -> each.id.equals(id)).findFirst().orElseThrow();
+    }
+
     /// Asks the coordinator of a transactional id. Questions and answers may get lost.
     void ask(String id, TransactionRequest request, long lateMicros, Consumer<Answer<TransactionReply>> answer) {
         var isLost = random.nextInt(30) == 0;
         var coordinator = TransactionPort.partitionOf(id, MetadataImage.of(cluster.metadata.latest()))
                 .flatMap(this::leader);
+        if (request instanceof TransactionRequest.End && coordinator.isPresent()) {
+            atEnd.accept(coordinator.get(), owner(id));
+            atEnd = (_, _) -> {};
+        }
         world.after(
                 lateMicros + cluster.network.delay(),
                 () -> coordinator
@@ -264,20 +279,19 @@ final class SimTransactions implements Activity {
     private void noteOpening(String id, TransactionRequest request, Answer<TransactionReply> reply) {
         if (request instanceof TransactionRequest.Confirm(var _, var producer, var partitions, var _, var _)
                 && reply instanceof Answer.Given<TransactionReply>(TransactionReply.Open(var number))) {
-            var owner = producers.stream()
-                    .filter(transactor -> transactor.id.equals(id))
-                    .findFirst()
-                    .orElseThrow();
+            var owner = owner(id);
             partitions.forEach(partition ->
                     deadlines.open(producer.id(), number, partition, owner.timeoutMillis, world.nowMicros()));
         }
     }
 
     /// What a broker asks with that has got something of this transaction. The answer may be old when it comes.
-    OpenTransactions confirmations(SimLife asks, SimTransaction transaction) {
+    ///
+    /// @param isHasty whether the producer gives up early; a late answer then races with the marker of its abort
+    OpenTransactions confirmations(SimLife asks, SimTransaction transaction, boolean isHasty) {
         return (id, producerId, epoch, partition, joins) -> {
             var answer = new CompletableFuture<OpenTransactions.Confirmation>();
-            var late = random.nextInt(10) == 0 ? random.nextInt(1_400_000) : 0;
+            var late = isHasty || random.nextInt(10) == 0 ? random.nextInt(1_400_000) : 0;
             confirm(
                     transaction,
                     partition,

@@ -141,8 +141,14 @@ final class SimTransport implements ReplicaTransport {
                     return;
                 }
                 // The receiver may have dealt with the first before the next one comes.
-                if (encoded.size() > 1 && cluster.network.splits()) {
-                    encoded.forEach(message -> deliver(List.of(message)));
+                if (cluster.network.areBatchesStalled(life.number())
+                        || (encoded.size() > 1 && cluster.network.splits())) {
+                    for (var i = 0; i < encoded.size(); i++) {
+                        if (messages.get(i) instanceof ToFollower.Log) {
+                            connection.holdBatches();
+                        }
+                        deliver(List.of(encoded.get(i)));
+                    }
                 } else {
                     deliver(encoded);
                 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /// The command line of the simulator, behind `./check sim`.
 final class Sweeps {
@@ -54,7 +53,7 @@ final class Sweeps {
     }
 
     private static boolean replay(long seed, PrintStream out) {
-        var failure = SimRun.of(seed, Optional.empty(), Optional.of(out)).failure();
+        var failure = SimRun.told(seed, out).failure();
         failure.ifPresent(cause -> cause.printStackTrace(out));
         out.println("seed " + seed + (failure.isPresent() ? " failed" : " passed"));
         return failure.isEmpty();

@@ -1,10 +1,11 @@
 package io.weirlog.replication.core;
 
 import io.weirlog.common.Offset;
+import org.jspecify.annotations.Nullable;
 
 /// A follower with one known bug put back. Its constructor is that of the real one, with the bug after it.
 public final class BuggyFollower extends FollowerPartition {
-    private final Bug bug;
+    private final @Nullable Bug bug;
     private final LogOutline log;
 
     public BuggyFollower(
@@ -13,7 +14,7 @@ public final class BuggyFollower extends FollowerPartition {
             Offset known,
             StreamSession lastSession,
             long nowMillis,
-            Bug bug) {
+            @Nullable Bug bug) {
         super(options, log, known, lastSession, nowMillis);
         this.bug = bug;
         this.log = log;
@@ -23,7 +24,7 @@ public final class BuggyFollower extends FollowerPartition {
     Offset cutFor(LeaderMessage.Diverged diverged) {
         return switch (bug) {
             case TRUNCATE_TO_WATERMARK -> highWatermark();
-            default -> super.cutFor(diverged);
+            case null, default -> super.cutFor(diverged);
         };
     }
 

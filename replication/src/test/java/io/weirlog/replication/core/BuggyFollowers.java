@@ -3,14 +3,15 @@ package io.weirlog.replication.core;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What a leader knows of its followers, with one known bug put back.
 final class BuggyFollowers extends Followers {
-    private final Bug bug;
+    private final @Nullable Bug bug;
     private final LogOutline log;
     private final Offset epochStart;
 
-    BuggyFollowers(Bug bug, BrokerId self, InSyncSet inSync, LogOutline log, long nowMillis) {
+    BuggyFollowers(@Nullable Bug bug, BrokerId self, InSyncSet inSync, LogOutline log, long nowMillis) {
         super(self, inSync, log, nowMillis);
         this.bug = bug;
         this.log = log;

@@ -4,13 +4,14 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The rules of who is to be in sync, with one known bug put back.
 final class BuggyInSyncRules extends InSyncRules {
-    private final Bug bug;
+    private final @Nullable Bug bug;
     private final Followers followers;
 
-    BuggyInSyncRules(Bug bug, InSyncSet inSync, Followers followers, Offset epochStart, long lagMillisMax) {
+    BuggyInSyncRules(@Nullable Bug bug, InSyncSet inSync, Followers followers, Offset epochStart, long lagMillisMax) {
         super(inSync, followers, epochStart, lagMillisMax);
         this.bug = bug;
         this.followers = followers;
@@ -24,7 +25,7 @@ final class BuggyInSyncRules extends InSyncRules {
                 isEligible(replica, progress) && end.isPresent() && !end.get().isBefore(highWatermark);
             case JOIN_WITHOUT_CATCHING_UP -> isEligible(replica, progress) && end.isPresent();
             case UNCHECKED_BROKER_EPOCH -> isInService(replica) && hasCaughtUp(progress, highWatermark);
-            default -> super.mayJoin(replica, progress, highWatermark);
+            case null, default -> super.mayJoin(replica, progress, highWatermark);
         };
     }
 

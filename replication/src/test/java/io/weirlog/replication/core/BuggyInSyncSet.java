@@ -2,12 +2,13 @@ package io.weirlog.replication.core;
 
 import io.weirlog.common.BrokerId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An in-sync set with one known bug put back.
 final class BuggyInSyncSet extends InSyncSet {
-    private final Bug bug;
+    private final @Nullable Bug bug;
 
-    BuggyInSyncSet(Bug bug, PartitionMetadata metadata) {
+    BuggyInSyncSet(@Nullable Bug bug, PartitionMetadata metadata) {
         super(metadata);
         this.bug = bug;
     }
@@ -17,7 +18,7 @@ final class BuggyInSyncSet extends InSyncSet {
         return switch (bug) {
             case COUNT_COMMITTED_ONLY -> metadata().inSync();
             case SHRINK_BEFORE_GRANTED -> wanted().orElseGet(super::maximal);
-            default -> super.maximal();
+            case null, default -> super.maximal();
         };
     }
 

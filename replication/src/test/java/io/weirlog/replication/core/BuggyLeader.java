@@ -3,10 +3,11 @@ package io.weirlog.replication.core;
 import io.weirlog.common.Offset;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A leader with one known bug put back. Its constructor is that of the real one, with the bug after it.
 public final class BuggyLeader extends LeaderPartition {
-    private final Bug bug;
+    private final @Nullable Bug bug;
     private final LogOutline log;
 
     public BuggyLeader(
@@ -15,7 +16,7 @@ public final class BuggyLeader extends LeaderPartition {
             LogOutline log,
             Offset knownHighWatermark,
             long nowMillis,
-            Bug bug) {
+            @Nullable Bug bug) {
         var inSync = new BuggyInSyncSet(bug, metadata);
         var followers = new BuggyFollowers(bug, options.self(), inSync, log, nowMillis);
         var rules = new BuggyInSyncRules(bug, inSync, followers, log.end(), options.lagMillisMax());

@@ -1,0 +1,168 @@
+package io.weirlog.simulation;
+
+import static io.weirlog.simulation.Ambush.DEATH_AFTER_SHRINK;
+import static io.weirlog.simulation.Ambush.DEATH_AT_DECISION;
+import static io.weirlog.simulation.Ambush.DEPOSED_LEADER;
+import static io.weirlog.simulation.Ambush.LATE_JOIN;
+import static io.weirlog.simulation.Ambush.LATE_SHRINK;
+import static io.weirlog.simulation.Ambush.LONE_LEADER;
+import static io.weirlog.simulation.Ambush.LONG_ABSENCE;
+import static io.weirlog.simulation.Ambush.LOSSY_RETURN;
+import static io.weirlog.simulation.Ambush.RISING_MINIMUM;
+import static io.weirlog.simulation.Ambush.ROT_AFTER_ROLL;
+import static io.weirlog.simulation.Ambush.UNNOTICED_MOVE;
+
+import io.weirlog.common.Durability;
+import io.weirlog.replication.core.Bug;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Chooses the seeds that the search for a known bug runs. Drawing a plan costs almost nothing, so it draws many, keeps
+/// those with the conditions of the bug, and puts the cheapest first. The runs themselves are those of any sweep.
+final class BugSeeds {
+    private static final int PLANS = 400_000;
+    private static final Comparator<Candidate> CHEAPEST_FIRST =
+            Comparator.comparingInt(Candidate::cost).thenComparingLong(Candidate::seed);
+
+    private static final Map<Ingredient, Integer> COSTS =
+            Ingredient.all().stream().collect(Collectors.toMap(each -> each, BugSeeds::cost));
+
+    private record Candidate(long seed, int cost) {}
+
+    private BugSeeds() {}
+
+    static Map<Bug, List<Long>> choose(List<Bug> bugs, long from, int seedsMax) {
+        var best = new EnumMap<Bug, TreeSet<Candidate>>(Bug.class);
+        bugs.forEach(bug -> best.put(bug, new TreeSet<>(CHEAPEST_FIRST)));
+        for (var seed = from; seed < from + PLANS; seed++) {
+            var plan = SimPlan.of(seed);
+            var candidate = new Candidate(seed, cost(plan));
+            best.forEach((bug, kept) -> {
+                if ((kept.size() < seedsMax || candidate.cost() < kept.last().cost()) && mayShow(bug, plan)) {
+                    kept.add(candidate);
+                    if (kept.size() > seedsMax) {
+                        kept.removeLast();
+                    }
+                }
+            });
+        }
+        var seeds = new EnumMap<Bug, List<Long>>(Bug.class);
+        best.forEach(
+                (bug, kept) -> seeds.put(bug, kept.stream().map(Candidate::seed).toList()));
+        return seeds;
+    }
+
+    /// Estimates the effort to find a bug in such runs. Ingredients take time or hide the bug, and frequent writes and
+    /// faults help.
+    private static int cost(SimPlan plan) {
+        return plan.ingredients().stream().mapToInt(COSTS::get).sum()
+                + (plan.isLong() ? 12 : 0)
+                + 2 * (plan.nodes() + plan.partitions())
+                + plan.appendEveryMicros() / 30_000
+                + (int) (plan.faultEveryMicros() / 250_000);
+    }
+
+    private static int cost(Ingredient ingredient) {
+        return switch (ingredient) {
+            case Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES -> -2;
+            case Workload.COMPACTION -> 1;
+            case Workload _ -> 6;
+            case Fault.UNCLEAN_ELECTION -> 5;
+            case Fault fault when Fault.LAST.contains(fault) || fault == Fault.HANGS -> 3;
+            case Operation _, Fault _ -> 1;
+        };
+    }
+
+    private static boolean mayShow(Bug bug, SimPlan plan) {
+        return switch (bug) {
+            case EPOCH_NOT_PERSISTED -> true;
+            case TRUNCATE_TO_WATERMARK, IGNORE_MISSING_EPOCH, ROLES_OF_FORMER_LIFE ->
+                plan.has(LONE_LEADER) && needsAll(plan);
+            case NO_DIVERGENCE_CHECK, EARLY_WATERMARK, WATERMARK_AT_LOG_END, READS_JUDGED_BY_OLD_WATERMARK ->
+                plan.has(LONE_LEADER);
+            case PRODUCERS_NOT_CUT ->
+                plan.has(DEPOSED_LEADER) && needsAll(plan) && plan.has(Workload.IDEMPOTENT_WRITES);
+            case ACKNOWLEDGED_IN_FORMER_EPOCH ->
+                plan.has(LATE_SHRINK) && plan.has(Fault.SUCCESSION) && plan.replicas() > 2;
+            case JOIN_AT_STALE_WATERMARK, JOIN_WITHOUT_CATCHING_UP ->
+                plan.has(DEATH_AFTER_SHRINK) && plan.replicas() == 3 && plan.inSyncMin() == 2;
+            case COUNT_COMMITTED_ONLY, FORGET_UNKNOWN_OUTCOME, NO_COMPARE_AND_SET ->
+                plan.has(LATE_JOIN) && plan.replicas() > 2 && plan.inSyncMin() == 1;
+            case SHRINK_BEFORE_GRANTED, NO_FREEZE_BELOW_MINIMUM -> plan.has(LATE_SHRINK) && needsAll(plan);
+            case REPEATED_BATCH_TAKEN_FOR_SAFE -> plan.has(LATE_SHRINK) && plan.has(Workload.IDEMPOTENT_WRITES);
+            case UNCHECKED_BROKER_EPOCH, KEEP_ACKNOWLEDGEMENTS, UNCLEAN_TAKEN_FOR_CLEAN ->
+                plan.has(LOSSY_RETURN) && needsAll(plan) && !syncs(plan);
+            case ACKNOWLEDGE_UNSYNCED -> plan.has(LOSSY_RETURN) && needsAll(plan) && syncs(plan);
+            // Only the last complete replica may serve without its log.
+            case WIPED_DISK_KEEPS_IDENTITY ->
+                plan.has(Fault.WIPE) && commitsInAbsence(plan) && plan.replicas() == 2 && syncs(plan);
+            case STALE_WATERMARK_AFTER_START_OVER, DROPPED_DELETES_NOT_NOTED, EPOCHS_NOTED_TOO_LATE ->
+                commitsInAbsence(plan) && plan.compacted();
+            case GRANTED_SET_COUNTS_AT_ONCE -> plan.has(RISING_MINIMUM) && !needsAll(plan);
+            case LET_GO_WITHIN_EPOCH, SNAPSHOT_TAKES_NOTHING_AWAY ->
+                plan.has(UNNOTICED_MOVE) && plan.replicas() < plan.nodes();
+            case UNLIMITED_MOVES_STAND_STILL ->
+                plan.has(Operation.BROKER_MOVES) && plan.replicas() < plan.nodes() && !plan.throttlesMoves();
+            case CRASHED_REPLICAS_LEAVE -> syncs(plan) && plan.has(Fault.LAST_CRASH);
+            case LEADERSHIP_NOT_PROVED -> plan.has(DEPOSED_LEADER);
+            case TOPICS_OF_OLD_INDEX -> plan.groups();
+            case DAMAGE_NOT_REPAIRED, DECODED_UNCHECKED, BASE_OFFSET_BELIEVED -> plan.has(Fault.BATCH_BITS);
+            // Retention reads only the oldest segment, once. Frequent writes would close it before the ambushes begin.
+            case DAMAGE_FAILS_DIRECTORY ->
+                plan.has(ROT_AFTER_ROLL) && !plan.compacted() && plan.appendEveryMicros() > 120_000;
+            case HUNG_LEADER_STAYS, HUNG_REPLICA_REJOINS, SLOW_ALIKE_LEAVE -> plan.has(Fault.HANGS) && !needsAll(plan);
+            case SHORT_LOG_TRUSTED -> plan.has(Fault.LOST_FOLDER) && needsAll(plan);
+            case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK) && needsAll(plan);
+            default ->
+                ArchiveBugPatches.of(bug).isEmpty()
+                        ? plan.transactions() && mayShowInTransactions(bug, plan)
+                        : plan.archive()
+                                .filter(archive -> mayShowInArchive(bug, plan, archive))
+                                .isPresent();
+        };
+    }
+
+    private static boolean mayShowInTransactions(Bug bug, SimPlan plan) {
+        return switch (bug) {
+            case OPEN_TRANSACTIONS_NOT_IN_SNAPSHOT -> plan.has(Fault.CLEAN_RESTART);
+            case MARKER_LOST_WITH_LEADER, TRANSACTIONS_OF_FORMER_COORDINATOR -> plan.has(LONE_LEADER);
+            case MARKERS_BEFORE_DECISION_IS_SAFE -> plan.has(DEATH_AT_DECISION);
+            case COMPACTED_BEFORE_DECIDED -> plan.compacted();
+            case ENDS_FORGOTTEN_BY_GROUPS, OFFSETS_BEFORE_COMMIT -> plan.groups();
+            default -> true;
+        };
+    }
+
+    private static boolean mayShowInArchive(Bug bug, SimPlan plan, ArchivePlan archive) {
+        return switch (bug) {
+            case ARCHIVED_BY_FORMER_LEADER, LEADER_ENDS_BEFORE_ARCHIVE, LEADER_OF_OTHER_LINEAGE ->
+                plan.unclean() && !needsAll(plan);
+            case ARCHIVED_BEFORE_COMMITTED -> plan.has(LATE_SHRINK);
+            case ARCHIVED_WITHOUT_ABORTS -> plan.transactions();
+            case DELETED_BEFORE_FIRST_HEAD -> archive.switches() && !plan.compacted();
+            case DELETED_TOPIC_SWEPT_AT_ONCE -> plan.has(Operation.TOPIC_RESTORES);
+            case LOCAL_COPY_COUNTED_TWICE -> archive.retentionBytes().isPresent();
+            case ARCHIVED_ON_FORMER_HEAD -> plan.compacted();
+            case BACKUP_MISSES_TOMBSTONES -> plan.compacted() && plan.has(Fault.STORE_OUTAGE);
+            case TAIL_COPIED_WITHOUT_PRODUCERS -> !plan.compacted() && commitsInAbsence(plan) && plan.transactions();
+            default -> !plan.compacted();
+        };
+    }
+
+    /// Whether the watermark stands still as soon as one replica is missing. That replica then stays eligible.
+    private static boolean needsAll(SimPlan plan) {
+        return plan.inSyncMin() == plan.replicas();
+    }
+
+    private static boolean commitsInAbsence(SimPlan plan) {
+        return plan.has(LONG_ABSENCE) && !needsAll(plan);
+    }
+
+    private static boolean syncs(SimPlan plan) {
+        return plan.durability() == Durability.FSYNC;
+    }
+}
