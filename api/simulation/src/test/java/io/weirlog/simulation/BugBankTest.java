@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -27,7 +27,7 @@ class BugBankTest {
             Integer.getInteger("weirlog.bugs.threads", Runtime.getRuntime().availableProcessors());
 
     /// Several bugs are often found by the same seed.
-    private final Map<Long, Boolean> soundSeeds = new ConcurrentHashMap<>();
+    private final Set<Long> soundSeeds = ConcurrentHashMap.newKeySet();
 
     @Test
     void theSwarmFindsEveryKnownBug() {
@@ -58,7 +58,7 @@ class BugBankTest {
         for (var tried = 1; tried <= seeds.size(); tried++) {
             long seed = seeds.get(tried - 1);
             var failure = SimRun.patched(seed, Optional.of(bug)).failure();
-            if (failure.isEmpty() || !soundSeeds.computeIfAbsent(seed, BugBankTest::passesWithoutBug)) {
+            if (failure.isEmpty() || !passesWithoutBug(seed)) {
                 continue;
             }
             if (failure.get() instanceof AssertionError found) {
@@ -72,9 +72,14 @@ class BugBankTest {
         return OptionalInt.empty();
     }
 
-    private static boolean passesWithoutBug(long seed) {
+    private boolean passesWithoutBug(long seed) {
+        if (soundSeeds.contains(seed)) {
+            return true;
+        }
         var failure = SimRun.patched(seed, Optional.empty()).failure();
-        failure.ifPresent(cause -> System.out.println("seed " + seed + " fails without a bug: " + cause));
+        failure.ifPresentOrElse(
+                cause -> System.out.println("seed " + seed + " fails without a bug: " + cause),
+                () -> soundSeeds.add(seed));
         return failure.isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /// The result of one seed. This is the only caller of [SimEntry], and chooses the classes that it runs in.
+/// A caller must hold no monitor: a fiber that waits would take it along, which can crash the JVM.
 ///
 /// @param counts empty if it failed
 record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
