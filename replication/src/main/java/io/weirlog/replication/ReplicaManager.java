@@ -136,6 +136,7 @@ public final class ReplicaManager implements AutoCloseable {
                 disks.failures,
                 config.room(),
                 new RepairQueue(),
+                () -> archiveCache,
                 disks.watermarks,
                 stats);
         this.followers = new FollowerStreams(
@@ -352,7 +353,7 @@ public final class ReplicaManager implements AutoCloseable {
         return () -> {};
     }
 
-    /// Lets readers reach archived records. The node calls it before it serves clients.
+    /// Lets readers and repairs reach archived records. The node calls it before it serves clients.
     public void readArchiveThrough(ArchiveCache cache) {
         archiveCache = Optional.of(cache);
     }

@@ -5,20 +5,32 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LocalRetention;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.LogSlice;
 import io.weirlog.log.OffsetRange;
+import io.weirlog.log.archive.Manifest;
+import io.weirlog.log.archive.ManifestCodec;
+import io.weirlog.log.archive.ObjectWriter;
+import io.weirlog.log.cache.ArchiveCache;
+import io.weirlog.log.cache.CacheConfig;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,5 +271,48 @@ class TieredReplicasTest extends ThreeBrokers {
 
         awaitLogs(List.of(ONE), 14, END);
         assertEquals(Offset.ZERO, leading(ONE).start());
+    }
+
+    @Test
+    @Tag("long")
+    void theLastReplicaRepairsItselfFromTheArchiveAndKeepsItsProducers() throws Exception {
+        write(ALL_BYTES);
+        controller().archive(0, 14, 0);
+        ALL.forEach(this::stop);
+        var store = storeWithBatchAt12();
+        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        damageFirstBatch(ONE, 12);
+        start(ONE);
+        var threads = Executors.newSingleThreadScheduledExecutor();
+        try (var cache = new ArchiveCache(
+                store,
+                new FaultyStorage(1),
+                Path.of("/cache"),
+                new CacheConfig(1 << 20, 1 << 20, 0, 100, 100, 30_000),
+                new ArchiveCache.Scheduling(threads, threads, () -> 0))) {
+            broker(ONE).readArchiveThrough(cache);
+
+            controller().restartWith(List.of(ONE));
+
+            assertEquals(Offset.ZERO, leading(ONE).log().logStartOffset());
+            assertInstanceOf(AppendResult.Repeated.class, append(ONE, 0).get());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private FaultyStore storeWithBatchAt12() throws Exception {
+        var store = new FaultyStore();
+        var start = new Offset(12);
+        var batch = RecordBatch.at(ByteBuffer.wrap(Files.readAllBytes(file(ONE, 12))), 0);
+        try (var writer = new ObjectWriter(start, 6_000)) {
+            writer.append(LogSlice.ofCopy(batch.slice(), start, start.plus(2)));
+            var object = writer.finish(start.plus(2), List.of()).describe("object");
+            store.objects().put(object.key(), writer.open().readAllBytes());
+            var epochs = List.of(new Manifest.EpochStart(new LeaderEpoch(0), start));
+            store.objects()
+                    .put("manifest", ManifestCodec.encode(Manifest.EMPTY.plus(new Manifest.Entry(object, 0), epochs)));
+        }
+        return store;
     }
 }

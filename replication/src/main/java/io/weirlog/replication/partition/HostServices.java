@@ -1,6 +1,7 @@
 package io.weirlog.replication.partition;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -8,7 +9,9 @@ import io.weirlog.replication.link.LeaderLinks;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.sync.SyncScheduler;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// What all partitions of a broker share.
 ///
@@ -24,6 +27,7 @@ public record HostServices(
         StorageFailures failures,
         DiskSpace room,
         RepairQueue repairs,
+        Supplier<Optional<ArchiveCache>> archive,
         KnownWatermarks watermarks,
         ReplicationStats stats) {
     /// The clock's monotonic time.

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// open     no damage is left                                  nothing
 ///          damage is left                                     another round after a pause; it serves the rest
 ///          another replica has deleted the lost offsets       a leader deletes it too
-///          the archive has the lost offsets                   the local copy is deleted
+///          they are archived, but the archive fails           the local copy is deleted
 ///          a complete replica contradicts a lost offset,      closed
 ///          or rewriting keeps meeting other damage
 /// closed   no damage is left                                  opened again, once it has left or is the last complete
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 ///          the leader does not reach the damaged offset       cut there, once it has left
 ///          the leader has deleted that offset                 deleted here too, once it has left
 ///          another replica has deleted it                     deleted here too, if this is the last complete one
-///          the archive has it                                 deleted here, once it has left or is the last complete
+///          it is archived, but the archive fails              deleted here, once it has left or is the last complete
 ///          the leader declines                                replaced by an empty log, once it has left
 ///          eight rounds failed although nothing is lost       the same, after a LeaderCopyCheck
 ///          other damage is left                               another round after a pause

@@ -10,6 +10,8 @@ import io.weirlog.log.OffsetRange;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.SegmentRepair;
+import io.weirlog.log.cache.ArchiveReadException;
+import io.weirlog.log.cache.NotCachedException;
 import io.weirlog.replication.core.RepairSources;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// One attempt to repair a log: it verifies the suspect segments, and replaces each damaged one whose lost batches
-/// the other replicas supply (L3).
+/// the other replicas or the archive supply (L3).
 ///
 /// Its steps run one after the other. Those that change the log run on the owner's thread, all others on a disk thread.
 final class RepairRound {
@@ -35,6 +37,9 @@ final class RepairRound {
     private static final int STEP_BYTES = 8 << 20;
     private static final int REWRITES_MAX = 3;
     private static final int LOST_RANGES_MAX = 64;
+
+    /// So many rounds wait for a failing store. Later ones give archived offsets up, and with them their producers.
+    private static final int ARCHIVE_ATTEMPTS_MAX = 6;
 
     private final PartitionContext host;
     private final HostServices services;
@@ -155,14 +160,13 @@ final class RepairRound {
         return Objects.requireNonNull(segment, "a segment under repair");
     }
 
-    private void fetch() {
+    private void fetch() throws IOException {
         var wanted = segment().wanted();
         var source = sources.next();
         if (wanted.isEmpty()) {
             onDisk(lacksBatches ? this::endSegment : this::beginRewrite);
         } else if (source.isEmpty()) {
-            giveUp(sources.giveUp(wanted.get().range()));
-            onDisk(this::fetch);
+            fetchArchived(sources.giveUp(wanted.get().range()), wanted.get().range());
         } else {
             var _ = services.transport()
                     .fetch(source.get(), assignment.id(), wanted.get())
@@ -170,18 +174,39 @@ final class RepairRound {
         }
     }
 
+    /// Deleting archived batches instead would lose no record, but a recovery finds their producers in them (P2).
+    ///
+    /// @param lacking the front of `wanted` that no replica has
+    private void fetchArchived(OffsetRange lacking, OffsetRange wanted) throws IOException {
+        var archive = ArchiveSource.of(assignment, services)
+                .filter(source -> source.offsets().overlaps(lacking));
+        try {
+            if (archive.isEmpty()) {
+                giveUp(lacking);
+            } else if (!archive.get().offsets().contains(lacking.from())) {
+                giveUp(new OffsetRange(lacking.from(), archive.get().offsets().from()));
+            } else if (!accept(archive.get().read(wanted))) {
+                giveUp(lacking);
+            }
+        } catch (NotCachedException miss) {
+            var _ = miss.download().watch(() -> onDisk(() -> fetchArchived(lacking, wanted)));
+            return;
+        } catch (ArchiveReadException e) {
+            if (options.attempt() < ARCHIVE_ATTEMPTS_MAX) {
+                throw e;
+            }
+            giveUp(lacking);
+        }
+        onDisk(this::fetch);
+    }
+
     private void take(BrokerId source, RepairAnswer received) throws IOException {
         var answer = received;
         var contradicts = received instanceof RepairAnswer.Absent;
-        if (received instanceof RepairAnswer.Batches batches) {
-            requireRoom(batches.bytes().remaining());
-            services.stats().fetchedForRepair(batches.bytes().remaining());
-            fetchedBytes += batches.bytes().remaining();
-            if (!segment().accept(batches)) {
-                answer = new RepairAnswer.Declined();
-                // A supplier's compaction contradicts nothing. The next round begins with another supplier.
-                contradicts = segment().suits(batches) || options.attempt() >= REWRITES_MAX;
-            }
+        if (received instanceof RepairAnswer.Batches batches && !accept(batches)) {
+            answer = new RepairAnswer.Declined();
+            // A supplier's compaction contradicts nothing. The next round begins with another supplier.
+            contradicts = segment().suits(batches) || options.attempt() >= REWRITES_MAX;
         }
         isContradicted |= contradicts && assignment.isComplete(source);
         if (answer instanceof RepairAnswer.Deleted(var start)
@@ -194,6 +219,13 @@ final class RepairRound {
         }
         sources.answered(source, answer);
         fetch();
+    }
+
+    private boolean accept(RepairAnswer.Batches batches) throws IOException {
+        requireRoom(batches.bytes().remaining());
+        services.stats().fetchedForRepair(batches.bytes().remaining());
+        fetchedBytes += batches.bytes().remaining();
+        return segment().accept(batches);
     }
 
     /// The walk goes on behind lost offsets even without consent, so that all of them can be named.
