@@ -26,11 +26,12 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Programs that were written for the latest release's Java client or `weirlog-testing` compile against today's, and
-/// run with it as they are. That release passed the same test against the one before.
+/// Programs that were written for a release's Java client or `weirlog-testing` compile against today's, and run with it
+/// as they are. Version 0.2.0, the first with `weirlog-testing`, passed the same test against 0.1.0.
 @Needs(Tool.RELEASED_VERSION)
 @Tag("long")
 @Tag("side-by-side")
@@ -41,12 +42,13 @@ class ClientApiTest {
     @TempDir
     private Path folder;
 
-    @Test
-    void nothingIsGoneOrWantsMore() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
+    void nothingIsGoneOrWantsMore(Released release) throws Exception {
         var options = new JarArchiveComparatorOptions();
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
         var differences = new JarArchiveComparator(options)
-                .compare(archives(Released.V0_2_0.files(), "released"), archives(Repository.ROOT, "today"));
+                .compare(archives(release.files(), "released"), archives(Repository.ROOT, "today"));
         var compared = differences.stream()
                 .filter(type -> type.getOldClass().isPresent() && isForPrograms(type))
                 .map(JApiClass::getFullyQualifiedName)
@@ -87,15 +89,14 @@ class ClientApiTest {
         return jar;
     }
 
-    private static void run(String tool, List<String> arguments) {
+    static void run(String tool, List<String> arguments) {
         var program = ToolProvider.findFirst(tool).orElseThrow();
         assertEquals(0, program.run(System.out, System.err, arguments.toArray(String[]::new)), tool);
     }
 
-    /// Whether programs use it. The rest of the contract's module is for nodes, and nobody but protobuf implements
-    /// the interfaces that it generates.
+    /// Whether programs use it. Nobody but protobuf implements the interfaces that it generates.
     private static boolean isForPrograms(JApiClass type) {
-        return type.getFullyQualifiedName().matches("io\\.weirlog\\.(client|common|junit|record|tls|v1)\\..*")
+        return type.getFullyQualifiedName().matches(JavaShapes.FOR_PROGRAMS)
                 && !type.getFullyQualifiedName().endsWith("OrBuilder");
     }
 

@@ -45,6 +45,7 @@ record Exchange(String request, String answer) {
             "token",
             "since",
             "producer_id",
+            "receipt",
             // Sentences for people.
             "summary",
             "what",

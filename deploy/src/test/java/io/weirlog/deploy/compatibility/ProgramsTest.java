@@ -3,14 +3,12 @@ package io.weirlog.deploy.compatibility;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.NewTopic;
-import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,13 +28,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Programs that users of the latest release have do the same with a node of this one.
+/// Programs that users of the latest release have do the same with a node of this one. Each runs with
+/// `auth.mode=off`, and with `on` and the least rights that its release needed.
 ///
 /// `-Dweirlog.released.data=anew` notes anew what they are answered, by a node of that release.
 @Timeout(300)
@@ -49,51 +49,54 @@ class ProgramsTest {
     private static final Path NODE_MODULES = Repository.ROOT.resolve("api/examples/node/node_modules");
     private static final Path SOURCES = Repository.ROOT.resolve("deploy/src/test/released");
 
-    private final int httpPort = FreePorts.next();
+    private final List<ProgramNode> nodes = new ArrayList<>();
 
     private Path folder = Path.of("");
-    private Run node;
-    private String address;
 
     Released release() {
-        return Released.V0_2_0;
+        return Released.LATEST;
     }
 
     @BeforeAll
-    void start(@TempDir Path empty) throws InterruptedException {
+    void start(@TempDir Path empty) throws IOException, InterruptedException {
         folder = empty;
         release().files(); // A build takes none of a test's time.
-        var dataDir = folder.resolve("data").toString();
-        var builder = Run.weirlogBuilder("dev", "--data-dir", dataDir, "--port", "0");
-        builder.environment().put("WEIRLOG_HTTP_PORT", Integer.toString(httpPort));
-        if (release().isKeptAnew()) {
-            builder.command().addAll(0, release().prefix());
+        for (var mode : ProgramNode.MODES) {
+            nodes.add(new ProgramNode(release(), mode, folder));
         }
-        node = Run.of(builder);
-        address = node.line(line -> line.startsWith("ready ")).substring("ready ".length());
-        create("greetings");
+    }
+
+    List<ProgramNode> nodes() {
+        return nodes;
     }
 
     @AfterAll
     void stop() {
-        node.close();
+        nodes.forEach(ProgramNode::close);
     }
 
     /// Before the others, whose topics would be listed.
-    @Test
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("nodes")
     @Order(1)
-    void http() throws Exception {
+    void http(ProgramNode node) throws Exception {
+        node.create("greetings");
+        node.grant("http");
         try (var client = HttpClient.newHttpClient()) {
-            play("http.txt", request -> overHttp(client, request));
+            play(node, "http.txt", request -> overHttp(node, client, request));
         }
     }
 
-    private Exchange overHttp(HttpClient client, String request) throws IOException, InterruptedException {
+    private Exchange overHttp(ProgramNode node, HttpClient client, String request)
+            throws IOException, InterruptedException {
         var parts = request.split(" ", 3);
-        var asked = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + parts[1]))
+        var asked = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort + parts[1]))
                 .timeout(Duration.ofSeconds(60))
                 .header("Content-Type", "application/json")
                 .method(parts[0], parts.length < 3 ? BodyPublishers.noBody() : BodyPublishers.ofString(parts[2]));
+        if (node.isEnforcing()) {
+            asked.header("Authorization", "Bearer " + node.token);
+        }
         var answered = client.send(asked.build(), BodyHandlers.ofString());
         var body = parts[1].equals("/metrics") ? metricNames(answered.body()) : answered.body();
         return Exchange.of(request, answered.statusCode(), body);
@@ -107,84 +110,103 @@ class ProgramsTest {
     }
 
     /// Today's commands answer as the released ones did.
-    @Test
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("nodes")
     @Order(2)
-    void answersOfCommands() throws Exception {
-        play("commands.txt", request -> {
+    void answersOfCommands(ProgramNode node) throws Exception {
+        node.grant("answers");
+        var tokenFile = Files.writeString(folder.resolve("token"), node.token);
+        play(node, "commands.txt", request -> {
             var parts = request.split(" < ", 2);
-            var builder = Run.weirlogBuilder((parts[0] + " -o json").split(" "));
-            builder.environment().put("WEIRLOG_BOOTSTRAP_SERVER", address);
-            if (release().isKeptAnew()) {
-                builder.command().addAll(0, release().prefix());
-            }
-            try (var run = Run.of(builder).input(parts.length < 2 ? "" : parts[1] + "\n")) {
-                var code = run.exitCode();
-                var json = run.lines().stream().filter(line -> line.startsWith("{") || line.startsWith("["));
-                return Exchange.of(request, code, json.collect(Collectors.joining(",", "[", "]")));
-            }
+            var arguments = new ArrayList<>(List.of(parts[0].split(" ")));
+            arguments.addAll(
+                    List.of("-o", "json", "--bootstrap-server", node.address, "--token-file", tokenFile.toString()));
+            var ended = command(node, parts.length < 2 ? "" : parts[1] + "\n", arguments.toArray(String[]::new));
+            var json = ended.output().lines().filter(line -> line.startsWith("{") || line.startsWith("["));
+            return Exchange.of(request, ended.exitCode(), json.collect(Collectors.joining(",", "[", "]")));
         });
+    }
+
+    private Command command(ProgramNode node, String input, String... arguments) throws InterruptedException {
+        if (!node.isRecording()) {
+            return Command.runWithInput(input, arguments);
+        }
+        try (var run = Run.of(released(arguments)).input(input)) {
+            return new Command(arguments[0], run.exitCode(), run.output());
+        }
     }
 
     private interface Player {
         Exchange answered(String request) throws IOException, InterruptedException;
     }
 
-    private void play(String name, Player player) throws IOException, InterruptedException {
+    private void play(ProgramNode node, String name, Player player) throws IOException, InterruptedException {
         var file = release().kept().resolve(name);
         var now = new ArrayList<Exchange>();
         var broken = new ArrayList<String>();
         for (var exchange : Exchange.read(file)) {
             var again = player.answered(exchange.request());
             now.add(again);
-            if (!release().isKeptAnew() && !exchange.isKeptBy(again)) {
+            if (!node.isRecording() && !exchange.isKeptBy(again)) {
                 broken.add(exchange + "\n is now " + again.answer());
             }
         }
-        if (release().isKeptAnew()) {
+        if (node.isRecording()) {
             Exchange.write(file, now);
         }
         assertTrue(now.size() > 5 && broken.isEmpty(), () -> String.join("\n", broken));
     }
 
-    @Test
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("nodes")
     @Needs({Tool.PYTHON_GRPC, Tool.PYTHON_PROTOC})
-    void python() throws Exception {
-        example("python", "/usr/bin/python3 weirlog_client.py", "append", "fetch", "/usr/bin/python3 tour.py");
+    void python(ProgramNode node) throws Exception {
+        example(node, "python", "/usr/bin/python3 weirlog_client.py", "append", "fetch", "/usr/bin/python3 tour.py");
     }
 
-    @Test
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("nodes")
     @Needs(Tool.NODE_GRPC)
-    void node() throws Exception {
+    void node(ProgramNode node) throws Exception {
         var module = "NODE_PATH='" + NODE_MODULES + "' node ";
-        example("node", module + "weirlog-client.js", "produce", "consume", module + "tour.js");
+        example(node, "node", module + "weirlog-client.js", "produce", "consume", module + "tour.js");
     }
 
-    private void example(String language, String client, String write, String read, String tour) throws Exception {
+    private void example(ProgramNode node, String language, String client, String write, String read, String tour)
+            throws Exception {
         var home = release().files().resolve("api/examples").resolve(language);
-        create(language);
-        var place = " " + address + " " + language;
-        try (var writing = Run.shell("printf 'first\nsecond ü\n' | " + client + " " + write + place, home)) {
-            assertEquals(List.of("2 records appended"), writing.success());
-        }
-        try (var reading = Run.shell(client + " " + read + place, home)) {
-            assertEquals(List.of("first", "second ü"), reading.success());
-        }
-        create(language + "-tour");
-        try (var survive = Run.shell(tour + " survive" + place + "-tour 100", home)) {
-            assertEquals(List.of("100 records written and read back once and in order"), survive.success());
+        node.grant(language);
+        node.create(language);
+        var place = " " + node.address + " " + language;
+        assertEquals(
+                List.of("2 records appended"),
+                node.run(shell("printf 'first\nsecond ü\n' | " + client + " " + write + place, home)));
+        assertEquals(List.of("first", "second ü"), node.run(shell(client + " " + read + place, home)));
+        // The libraries have replaced the tours.
+        if (!Library.releases().contains(release())) {
+            node.create(language + "-tour");
+            assertEquals(
+                    List.of("100 records written and read back once and in order"),
+                    node.run(shell(tour + " survive" + place + "-tour 100", home)));
         }
     }
 
-    /// The programs of this release and of those before it.
-    @Test
-    void java() throws Exception {
-        for (var writtenFor : EnumSet.range(Released.V0_1_0, release())) {
-            javaProgram(writtenFor);
+    private static ProcessBuilder shell(String command, Path home) {
+        return new ProcessBuilder("sh", "-c", command).directory(home.toFile());
+    }
+
+    /// The programs of this release and of those before it. Each has its rights tested with its own release.
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("nodes")
+    void java(ProgramNode node) throws Exception {
+        node.grant("java");
+        for (var writtenFor : EnumSet.range(node.isEnforcing() ? release() : Released.V0_1_0, release())) {
+            javaProgram(node, writtenFor);
         }
     }
 
     /// Runs it with the library that it was compiled against, and with today's in its place.
-    private void javaProgram(Released writtenFor) throws Exception {
+    private void javaProgram(ProgramNode node, Released writtenFor) throws Exception {
         var classes = folder.resolve("classes-" + writtenFor.version()).toString();
         var source = SOURCES.resolve(writtenFor.version()).resolve("Program.java");
         var compiler = ToolProvider.getSystemJavaCompiler();
@@ -196,9 +218,9 @@ class ProgramsTest {
         var answers = writtenFor.kept().resolve("program.txt");
         for (var lib : List.of(library, jars(Repository.ROOT.resolve("deploy/target/weirlog")))) {
             var java = Path.of(System.getProperty("java.home"), "bin/java").toString();
-            var command = List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classes + ":" + lib, "Program", address);
-            var said = withoutWarnings(Run.of(new ProcessBuilder(command)).success());
-            if (writtenFor.isKeptAnew() && lib.equals(library)) {
+            var command = List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classes + ":" + lib, "Program", node.address);
+            var said = withoutWarnings(node.run(new ProcessBuilder(command)));
+            if (node.isRecording() && writtenFor == release() && lib.equals(library)) {
                 Files.write(answers, said);
             }
             assertEquals(Files.readAllLines(answers), said, lib);
@@ -220,36 +242,25 @@ class ProgramsTest {
     }
 
     /// Released commands with a node of this version.
-    @Test
-    void commands() throws Exception {
-        weirlog("topic", "create", "commands", "-p", "1", "-c", "retention.ms=3600000");
-        try (var produce = Run.of(released("produce", "commands", "--key-separator", ":"))) {
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("nodes")
+    void commands(ProgramNode node) throws Exception {
+        node.grant("commands");
+        node.run(released("topic", "create", "commands", "-p", "1", "-c", "retention.ms=3600000"));
+        try (var produce = node.start(released("produce", "commands", "--key-separator", ":"))) {
             produce.input("ann:two books\nbob:a lamp\n").success();
         }
-        var read = weirlog("consume", "commands", "--group", "readers", "--max-records", "2", "--print", "key,value");
+        var read = node.run(
+                released("consume", "commands", "--group", "readers", "--max-records", "2", "--print", "key,value"));
         assertEquals(List.of("ann\ttwo books", "bob\ta lamp"), read);
         for (var command : List.of("cluster health", "broker describe 1", "group describe readers")) {
-            weirlog(command.split(" "));
-        }
-    }
-
-    private void create(String topic) {
-        try (var client = WeirlogClient.connect(address)) {
-            client.admin().createTopic(NewTopic.named(topic).withPartitions(1));
-        }
-    }
-
-    /// The released command, which has to succeed.
-    private List<String> weirlog(String... arguments) throws InterruptedException {
-        try (var run = Run.of(released(arguments))) {
-            return run.success();
+            node.run(released(command.split(" ")));
         }
     }
 
     private ProcessBuilder released(String... arguments) throws InterruptedException {
         var builder = Run.weirlogBuilder(arguments);
         builder.command().addAll(0, release().prefix());
-        builder.environment().put("WEIRLOG_BOOTSTRAP_SERVER", address);
         return builder;
     }
 }

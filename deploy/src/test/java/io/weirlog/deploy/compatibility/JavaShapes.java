@@ -1,0 +1,74 @@
+package io.weirlog.deploy.compatibility;
+
+import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/// Lists the components of public records and the subtypes of sealed types. A change of either keeps compiled programs
+/// linking, so japicmp accepts it, but record patterns and exhaustive switches no longer compile.
+final class JavaShapes {
+    /// The classes that programs use. The rest of the contract's module is for nodes.
+    static final String FOR_PROGRAMS = "io\\.weirlog\\.(client|common|junit|record|tls|v1)\\..*";
+
+    private JavaShapes() {}
+
+    /// @param lib a folder with the client's jars and their dependencies
+    static List<String> of(Path lib) throws IOException, ClassNotFoundException {
+        var urls = new ArrayList<URL>();
+        var names = new ArrayList<String>();
+        try (var jars = Files.newDirectoryStream(lib, "*.jar")) {
+            for (var jar : jars) {
+                urls.add(jar.toUri().toURL());
+                if (jar.getFileName().toString().startsWith("weirlog-")) {
+                    names.addAll(classes(jar));
+                }
+            }
+        }
+        var shapes = new ArrayList<String>();
+        try (var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            for (var name : names) {
+                var type = loader.loadClass(name);
+                if (isPublic(type) && type.isRecord()) {
+                    shapes.add(Stream.of(type.getRecordComponents())
+                            .map(part -> part.getGenericType().getTypeName() + " " + part.getName())
+                            .collect(Collectors.joining(", ", name + " (", ")")));
+                } else if (isPublic(type) && type.isSealed() && !type.isEnum()) {
+                    shapes.add(Stream.of(type.getPermittedSubclasses())
+                            .map(Class::getName)
+                            .sorted()
+                            .collect(Collectors.joining(", ", name + " permits ", "")));
+                }
+            }
+        }
+        return shapes.stream()
+                .map(line -> line.replaceAll("\\b(io\\.weirlog|java\\.\\w+)\\.", ""))
+                .sorted()
+                .toList();
+    }
+
+    /// Leaves out the generated classes, which are many and have neither shape.
+    private static List<String> classes(Path jar) throws IOException {
+        try (var zip = new ZipFile(jar.toFile())) {
+            return zip.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> name.endsWith(".class") && !name.startsWith("io/weirlog/v1/"))
+                    .map(name -> name.replace(".class", "").replace('/', '.'))
+                    .filter(name -> name.matches(FOR_PROGRAMS))
+                    .toList();
+        }
+    }
+
+    private static boolean isPublic(Class<?> type) {
+        var outer = type.getEnclosingClass();
+        return Modifier.isPublic(type.getModifiers()) && (outer == null || isPublic(outer));
+    }
+}

@@ -1,0 +1,143 @@
+package io.weirlog.deploy.compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Released;
+import io.weirlog.deploy.Repository;
+import io.weirlog.deploy.Tool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The three libraries keep each line of each release's `shapes-*.txt`. New data belong in new types.
+///
+/// `-Dweirlog.released.data=anew` writes the missing files, from the releases themselves.
+@Tag("side-by-side")
+class PublicShapesTest {
+    /// Version 0.3.0 added the component `role`, and no record can have the shapes of both releases.
+    private static final Map<Released, List<String>> LOST_IN_JAVA =
+            Map.of(Released.V0_2_0, List.of("client.AccessRule"));
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void java() throws Exception {
+        var today = JavaShapes.of(Repository.ROOT.resolve("deploy/target/weirlog/lib"));
+        for (var release : Released.values()) {
+            var frozen =
+                    frozen(release, "java", () -> JavaShapes.of(release.home().resolve("lib")));
+            assertEquals(LOST_IN_JAVA.getOrDefault(release, List.of()), changed(frozen, today), release.version());
+        }
+    }
+
+    @Test
+    @Needs(Tool.PYTHON_GRPC)
+    void python() throws Exception {
+        assertKept(Library.PYTHON);
+    }
+
+    @Test
+    @Tag("long")
+    @Needs(Tool.NODE_LIBRARY)
+    void node() throws Exception {
+        assertKept(Library.NODE);
+    }
+
+    private void assertKept(Library library) throws Exception {
+        var today = library.shapes(library.today());
+        for (var release : Library.releases()) {
+            var frozen = frozen(release, library.language(), () -> library.shapes(library.of(release, folder)));
+            assertEquals(List.of(), changed(frozen, today), release.version());
+        }
+    }
+
+    private static List<String> frozen(Released release, String language, Callable<List<String>> shapes)
+            throws Exception {
+        var file = release.kept().resolve("shapes-" + language + ".txt");
+        if (Released.LATEST.isKeptAnew() && !Files.exists(file)) {
+            Files.write(file, shapes.call());
+        }
+        var lines = Files.readAllLines(file);
+        assertFalse(lines.isEmpty(), file::toString);
+        return lines;
+    }
+
+    /// Returns the names that have lost a line.
+    private static List<String> changed(List<String> frozen, List<String> today) {
+        return frozen.stream()
+                .filter(line -> !today.contains(line))
+                .map(line -> line.split("[ ?:]", 2)[0])
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    @Tag("long")
+    void catchesChangesInJava() throws Exception {
+        var before = javaShapes("record Rule(int a) {} sealed interface Start { record First() implements Start {} }");
+        var after = javaShapes("""
+                record Rule(int a, int b) { public Rule(int a) { this(a, 0); } }
+                sealed interface Start { record First() implements Start {} record Last() implements Start {} }
+                record Added(int a) {}
+                """);
+        assertEquals(List.of("client.Api$Rule", "client.Api$Start"), changed(before, after));
+    }
+
+    private List<String> javaShapes(String members) throws Exception {
+        var lib = Files.createTempDirectory(folder, "lib");
+        var source = Files.writeString(
+                lib.resolve("Api.java"), "package io.weirlog.client; public interface Api {" + members + "}");
+        ClientApiTest.run("javac", List.of("-proc:none", "-d", lib.toString(), source.toString()));
+        ClientApiTest.run("jar", List.of("-cf", lib + "/weirlog-client.jar", "-C", lib.toString(), "io"));
+        return JavaShapes.of(lib);
+    }
+
+    @Test
+    @Tag("long")
+    @Needs({Tool.RELEASED_VERSION, Tool.PYTHON_GRPC})
+    void catchesChangesInPython() throws Exception {
+        var home = Library.PYTHON.of(Released.V0_3_0, folder);
+        var before = Library.PYTHON.shapes(home);
+        var sources = home.resolve("src/weirlog");
+        insert(sources.resolve("_records.py"), "    timestamp_ms: int\n", "    epoch: int = 0\n");
+        insert(sources.resolve("_records.py"), "    repeated: bool = False\n", "    epoch: int = 0\n");
+        insert(sources.resolve("_queues.py"), "def take(cluster: Cluster, queue: str, *, ", "required: int, ");
+        insert(sources.resolve("_queues.py"), "*records: NewRecord | Data, ", "compatible: int = 0, ");
+        assertEquals(
+                List.of("Client.take", "Record", "Written", "aio.Client.take"),
+                changed(before, Library.PYTHON.shapes(home)));
+    }
+
+    @Test
+    @Tag("long")
+    @Needs({Tool.RELEASED_VERSION, Tool.NODE_LIBRARY})
+    void catchesChangesInNode() throws Exception {
+        var home = Library.NODE.of(Released.V0_3_0, folder);
+        var before = Library.NODE.shapes(home);
+        insert(home.resolve("dist/errors.d.ts"), "type Outcome = ", "'PARTLY' | ");
+        insert(home.resolve("dist/errors.d.ts"), "type Reason = ", "'COMPATIBLE' | ");
+        insert(home.resolve("dist/admin.d.ts"), "interface TopicDescription {", "required: string;");
+        insert(home.resolve("dist/admin.d.ts"), "interface TopicOptions {", "compatible?: string;");
+        insert(home.resolve("dist/admin.d.ts"), "grow(name: string, partitions: number", ", required: number");
+        insert(home.resolve("dist/client.d.ts"), "nextOffset: ", "bigint | ");
+        var changed = changed(before, Library.NODE.shapes(home)).stream().filter(name -> !name.endsWith(".outcome"));
+        assertEquals(
+                List.of("Client.fetch().nextOffset", "Outcome", "TopicDescription", "Topics.grow"), changed.toList());
+    }
+
+    private static void insert(Path file, String after, String text) throws IOException {
+        var source = Files.readString(file);
+        assertTrue(source.contains(after), after);
+        Files.writeString(file, source.replace(after, after + text));
+    }
+}
