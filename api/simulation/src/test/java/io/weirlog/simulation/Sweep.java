@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// Runs consecutive seeds on several threads, and reports what they reached.
 final class Sweep {
-    /// A sweep of this many seeds fails if it has a hole. It expects the rarest pair about twenty times.
+    /// A sweep of this many seeds fails if it has a hole. It expects the rarest pair about a dozen times.
     static final long SEEDS_WITHOUT_HOLES = 5_000;
 
     private static final int PROGRESS_EVERY_SEEDS = 500;
