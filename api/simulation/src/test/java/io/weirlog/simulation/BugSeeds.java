@@ -143,7 +143,11 @@ final class BugSeeds {
                 plan.unclean() && !needsAll(plan);
             case ARCHIVED_BEFORE_COMMITTED -> plan.has(LATE_SHRINK);
             case ARCHIVED_WITHOUT_ABORTS -> plan.transactions();
-            case DELETED_BEFORE_FIRST_HEAD -> archive.switches() && !plan.compacted();
+            case DELETED_BEFORE_FIRST_HEAD ->
+                archive.switches()
+                        && !plan.compacted()
+                        && archive.localBytes().isEmpty()
+                        && plan.has(Fault.STORE_OUTAGE);
             case DELETED_TOPIC_SWEPT_AT_ONCE -> plan.has(Operation.TOPIC_RESTORES);
             case LOCAL_COPY_COUNTED_TWICE -> archive.retentionBytes().isPresent();
             case ARCHIVED_ON_FORMER_HEAD -> plan.compacted();

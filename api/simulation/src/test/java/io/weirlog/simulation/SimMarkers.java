@@ -52,9 +52,12 @@ final class SimMarkers {
     CompletableFuture<MarkerAppendResult> arrives(
             SimLife life, Sent sent, Supplier<CompletableFuture<MarkerAppendResult>> write) {
         note(sent.marker());
-        if (!cluster.isCalm() && random.nextInt(8) == 0) {
+        if (!cluster.isCalm() && random.nextInt(4) == 0) {
+            // An early copy tends to meet the producer's next transaction.
             world.after(
-                    cluster.plan.scaled(500_000 + random.nextInt(8_000_000)),
+                    random.nextBoolean()
+                            ? random.nextInt(400_000)
+                            : cluster.plan.scaled(500_000 + random.nextInt(8_000_000)),
                     () -> cluster.node(life.number())
                             .life()
                             .filter(SimLife::isOpen)
