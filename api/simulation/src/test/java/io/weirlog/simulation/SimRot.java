@@ -244,10 +244,12 @@ final class SimRot implements Activity {
         }
     }
 
-    /// Whether no other replica needs this one's batches, and one of them stays complete.
+    /// Whether no other replica needs this one's batches, and one of them stays complete. A full disk can end that at
+    /// any moment, and the election that follows does not compare the logs.
     private boolean isDispensable(SimReplica replica) {
         var others = replica.others();
-        return others.stream().allMatch(other -> flips.leftIn(other).isEmpty())
+        return !cluster.plan.has(Fault.FULL_DISK)
+                && others.stream().allMatch(other -> flips.leftIn(other).isEmpty())
                 && others.stream()
                         .anyMatch(other -> other.isComplete()
                                 && !failsReads(other.node())
