@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -279,17 +280,12 @@ class TieredReplicasTest extends ThreeBrokers {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
         ALL.forEach(this::stop);
-        var store = storeWithBatchAt12();
+        var store = storeWithBatchAt(12);
         Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
         damageFirstBatch(ONE, 12);
         start(ONE);
         var threads = Executors.newSingleThreadScheduledExecutor();
-        try (var cache = new ArchiveCache(
-                store,
-                new FaultyStorage(1),
-                Path.of("/cache"),
-                new CacheConfig(1 << 20, 1 << 20, 0, 100, 100, 30_000),
-                new ArchiveCache.Scheduling(threads, threads, () -> 0))) {
+        try (var cache = cacheOf(store, threads)) {
             broker(ONE).readArchiveThrough(cache);
 
             controller().restartWith(List.of(ONE));
@@ -301,10 +297,47 @@ class TieredReplicasTest extends ThreeBrokers {
         }
     }
 
-    private FaultyStore storeWithBatchAt12() throws Exception {
+    @Test
+    @Tag("long")
+    void aReplicaWithoutRoomForARepairDeletesTheArchivedSegment() throws Exception {
+        write(ALL_BYTES);
+        controller().archive(0, 6, 0);
+        var threads = Executors.newSingleThreadScheduledExecutor();
+        try (var cache = cacheOf(storeWithBatchAt(0), threads)) {
+            broker(ONE).readArchiveThrough(cache);
+            for (var broker : ALL) {
+                damageFirstBatch(broker, 0);
+            }
+            full.add(ONE);
+
+            broker(ONE).repairs().damaged(ID, OffsetRange.of(0, 2));
+
+            awaitLogs(List.of(ONE), 6, END);
+        } finally {
+            threads.shutdownNow();
+        }
+        full.clear();
+        ALL.forEach(this::stop);
+        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        start(ONE);
+        controller().restartWith(List.of(ONE));
+        assertEquals(Offset.ZERO, leading(ONE).start());
+        assertInstanceOf(AppendResult.Repeated.class, append(ONE, 0).get());
+    }
+
+    private static ArchiveCache cacheOf(FaultyStore store, ScheduledExecutorService threads) {
+        return new ArchiveCache(
+                store,
+                new FaultyStorage(1),
+                Path.of("/cache"),
+                new CacheConfig(1 << 20, 1 << 20, 0, 100, 100, 30_000),
+                new ArchiveCache.Scheduling(threads, threads, () -> 0));
+    }
+
+    private FaultyStore storeWithBatchAt(long baseOffset) throws Exception {
         var store = new FaultyStore();
-        var start = new Offset(12);
-        var batch = RecordBatch.at(ByteBuffer.wrap(Files.readAllBytes(file(ONE, 12))), 0);
+        var start = new Offset(baseOffset);
+        var batch = RecordBatch.at(ByteBuffer.wrap(Files.readAllBytes(file(ONE, baseOffset))), 0);
         try (var writer = new ObjectWriter(start, 6_000)) {
             writer.append(LogSlice.ofCopy(batch.slice(), start, start.plus(2)));
             var object = writer.finish(start.plus(2), List.of()).describe("object");

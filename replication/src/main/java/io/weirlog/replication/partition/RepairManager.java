@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// open     no damage is left                                  nothing
 ///          damage is left                                     another round after a pause; it serves the rest
 ///          another replica has deleted the lost offsets       a leader deletes it too
-///          they are archived, but the archive fails           the local copy is deleted
+///          they are archived, but the repair fails            the local copy is deleted
 ///          a complete replica contradicts a lost offset,      closed
 ///          or rewriting keeps meeting other damage
 /// closed   no damage is left                                  opened again, once it has left or is the last complete
@@ -260,6 +260,8 @@ public final class RepairManager {
         } else {
             result.deletedEnd()
                     .filter(end -> result.unanswered().isEmpty() || isArchived(end))
+                    // The repair may lack room for good. The next segment's snapshot keeps the producers.
+                    .or(() -> result.unrepairedEnd().filter(this::isArchived))
                     .ifPresent(this::deleteBefore);
             result.blocked().ifPresent(diskFailures::closeIfIdle);
         }

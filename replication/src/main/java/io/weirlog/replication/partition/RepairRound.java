@@ -69,6 +69,7 @@ final class RepairRound {
     private Offset otherLogStart = Offset.ZERO;
 
     private Optional<Offset> deletedEnd = Optional.empty();
+    private Optional<Offset> unrepairedEnd = Optional.empty();
 
     /// @param attempt the number of rounds that have left damage, since the log was last sound
     /// @param consent the offsets that an operator has given up
@@ -94,6 +95,7 @@ final class RepairRound {
     /// @param repaired the number of segments
     /// @param blocked offsets that cannot be repaired while the log is open
     /// @param deletedEnd the end of the lost offsets that another replica has deleted, or that the archive has
+    /// @param unrepairedEnd the end of a segment that needs the archive and is still damaged
     /// @param unverified suspects that a failure has left over
     record Result(
             int repaired,
@@ -104,6 +106,7 @@ final class RepairRound {
             Optional<Refusal> leaderRefusal,
             Optional<OffsetRange> blocked,
             Optional<Offset> deletedEnd,
+            Optional<Offset> unrepairedEnd,
             List<OffsetRange> unverified) {}
 
     RepairRound(PartitionContext host, HostServices services, LogRepair log, Options options) {
@@ -180,6 +183,7 @@ final class RepairRound {
     private void fetchArchived(OffsetRange lacking, OffsetRange wanted) throws IOException {
         var archive = ArchiveSource.of(assignment, services)
                 .filter(source -> source.offsets().overlaps(lacking));
+        archive.ifPresent(_ -> unrepairedEnd = Optional.of(position));
         try {
             if (archive.isEmpty()) {
                 giveUp(lacking);
@@ -294,6 +298,7 @@ final class RepairRound {
     private void install() throws IOException {
         options.owner().run(segment()::install);
         repaired++;
+        unrepairedEnd = Optional.empty();
         services.stats().segmentRepaired();
         if (skipped.isEmpty()) {
             LOG.info("{}: a segment before offset {} is repaired from other replicas", host.name(), position);
@@ -319,6 +324,7 @@ final class RepairRound {
                         leaderRefusal,
                         blocked,
                         deletedEnd,
+                        unrepairedEnd,
                         List.copyOf(suspects)));
     }
 
