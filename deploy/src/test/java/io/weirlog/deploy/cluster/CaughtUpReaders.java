@@ -251,6 +251,10 @@ final class CaughtUpReaders implements AutoCloseable {
     /// The only member of a group: it commits after each poll. Nobody takes its partitions, and no broker stops: it
     /// keeps them.
     void group(String group, StartAt start, List<String> addresses) throws InterruptedException {
+        group(group, start, WeirlogClient.builder().bootstrap(addresses));
+    }
+
+    void group(String group, StartAt start, WeirlogClient.Builder builder) throws InterruptedException {
         var name = "group from " + group;
         var sightings = sightings(name);
         var assigned = new CountDownLatch(1);
@@ -260,7 +264,7 @@ final class CaughtUpReaders implements AutoCloseable {
                     .start(start)
                     .manualCommits()
                     .listener(new Losses(sightings));
-            try (var client = connect(addresses);
+            try (var client = builder.requestTimeout(REQUEST_TIMEOUT).build();
                     var consumer = client.groupConsumer(options.build())) {
                 while (!stopping) {
                     if (poll(consumer, sightings)) {

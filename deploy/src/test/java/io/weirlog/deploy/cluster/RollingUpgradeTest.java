@@ -2,152 +2,168 @@ package io.weirlog.deploy.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.Controllers.MetadataHash;
-import io.weirlog.client.NewTopic;
+import io.weirlog.client.NodeDescription;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Released;
-import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
+import io.weirlog.deploy.archive.Checkpoints;
 import io.weirlog.deploy.history.Entry;
 import io.weirlog.deploy.history.HistoryChecker;
 import io.weirlog.metadata.image.FeatureRange;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster of the latest release is upgraded as docs/operations.md says: node by node, each on its own data,
-/// back to the released version before the feature level is raised, and forward again. All the time clients write
-/// with acks=all, read, commit and make topics. Nothing that they ask for fails, and nothing is lost, repeated or
-/// out of order.
+/// A [FullCluster] of the latest release is upgraded as docs/operations.md says: node by node, each on its own data,
+/// back to the release, forward again, and then to the new feature level. All workloads run all the time. No request
+/// fails, and nothing acknowledged is lost, repeated or out of order.
 ///
 /// `-Dweirlog.upgrade.back=10` goes back and forward ten times.
 @Needs(Tool.RELEASED_VERSION)
 @Timeout(3_600)
 @Tag("long")
-@Tag("side-by-side")
 @Order(1)
 class RollingUpgradeTest {
     private static final Released RELEASE = Released.LATEST;
     private static final int LEVEL = FeatureRange.SUPPORTED.max();
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 3;
-    private static final int NODES = 3;
+    private static final int NODES = FullCluster.NODES;
+
+    /// This node is killed instead of stopped, so that each version replays the other's journal.
+    private static final int KILLED = 2;
+
     private static final int WAYS_BACK = Integer.getInteger("weirlog.upgrade.back", 1);
     /// As producers have by default. A controller of the released version may leave another one behind for ten
     /// seconds on a busy machine, and a broker that stops then learns late who leads its partitions.
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /// Some records are under way whenever a node stops; more would only keep the processors from starting it again.
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /// On a busy machine a broker may be silent for longer than a session lasts by default. If another one is stopped
-    /// then, a topic with two replicas is refused.
-    private static final List<String> SETTINGS = List.of("http.port=off", "broker.session.timeout.ms=60000");
+    private final FullCluster cluster;
+    private final EchoLoad kafka = new EchoLoad("payments", PARTITIONS);
+    private final List<SteppedLoad> loads = new ArrayList<>();
 
-    /// The nodes that run the released version, or will with their next start.
-    private final Set<Integer> released = ConcurrentHashMap.newKeySet();
+    RollingUpgradeTest(@TempDir Path folder) throws IOException, InterruptedException {
+        cluster = new FullCluster(folder, RELEASE);
+    }
 
-    @TempDir
-    private Path folder;
+    @AfterEach
+    void stop() {
+        loads.forEach(SteppedLoad::close);
+        kafka.close();
+        cluster.close();
+    }
 
     @Test
     void goesForwardBackAndForwardAgainUnderLoad() throws Exception {
-        var former = RELEASE.prefix();
-        var net = ProcessHandle.current().pid() % 250;
-        IntStream.rangeClosed(1, NODES).forEach(released::add);
-        try (var servers = new ServerProcesses(
-                        folder,
-                        NODES,
-                        id -> "127.75." + net + "." + id,
-                        id -> released.contains(id) ? former : List.of(),
-                        SETTINGS);
-                var client = WeirlogClient.builder()
-                        .bootstrap(servers.addresses())
-                        .requestTimeout(Duration.ofSeconds(60))
-                        .build();
-                var workload = new Workload(TOPIC, PARTITIONS, servers.addresses(), PATIENCE, PAUSE);
-                var readers = new CaughtUpReaders(TOPIC, PARTITIONS);
-                var topics = new TopicMaker(servers.addresses())) {
-            servers.startAll();
-            client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, NODES, Map.of("min.insync.replicas", "2")));
+        cluster.start();
+        var administration = cluster.administration();
+        // The final read of this topic comes from objects that both versions have uploaded.
+        cluster.createTopic(TOPIC, PARTITIONS, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));
+        cluster.createTopic("payments", PARTITIONS, Map.of());
+        loads.addAll(List.of(
+                new TopicMaker(cluster),
+                new TransactionLoad(cluster),
+                new CompactionLoad(cluster),
+                new QueueLoad(cluster)));
+        try (var workload = new Workload(TOPIC, PARTITIONS, cluster::program, PATIENCE, PAUSE);
+                var readers = new CaughtUpReaders(TOPIC, PARTITIONS)) {
+            readers.group("earliest", StartAt.earliest(), cluster.program());
+            kafka.startKafka(cluster.kafkaProgram(), "bank");
+            kafka.awaitProgress();
+            loads.forEach(SteppedLoad::start);
+            awaitProgress();
             workload.start();
-            readers.group("earliest", StartAt.earliest(), servers.addresses());
-            topics.start();
-            replace(servers, client, 1);
-            tellsWhoHoldsItUp(servers);
-            replace(servers, client, 2);
-            replace(servers, client, 3);
-            for (int turn = 0; turn < WAYS_BACK; turn++) {
-                for (int id = NODES; id >= 1; id--) {
-                    replace(servers, client, id);
-                }
-                for (int id = 1; id <= NODES; id++) {
-                    replace(servers, client, id);
-                }
+            await("the release archives", () -> Checkpoints.archivedRecords(cluster.operator(), TOPIC) > 0);
+
+            replace(1);
+            tellsWhoHoldsItUp();
+            for (int step = 1; step < NODES * (1 + 2 * WAYS_BACK); step++) {
+                replace(1 + step % NODES);
             }
-            raise(servers);
-            awaitHealth(client);
+            assertEquals(
+                    "raised the feature level from " + RELEASE.featureLevel() + " to " + LEVEL,
+                    cluster.command("cluster upgrade --yes").getLast());
+            awaitProgress();
+
+            loads.forEach(SteppedLoad::stop);
+            kafka.finish();
             workload.finish();
-            System.out.println(topics.finish() + " topics made");
             check(workload, readers);
-            haveTheSameMetadata(servers);
-            for (var address : servers.addresses()) {
-                assertEquals(Set.of(), topics.missingAt(address), address);
-            }
-            thereIsNoWayBack(servers);
+            loads.forEach(SteppedLoad::finish);
+            checkArchive(workload.history().acks());
         }
+        cluster.awaitHealth();
+        haveTheSameMetadata();
+        assertEquals(administration, cluster.administration());
+        cluster.assertAllDisksWereUsed();
+        thereIsNoWayBack();
     }
 
     /// Gives a node the other version, on the data that it has.
-    private void replace(ServerProcesses servers, WeirlogClient client, int id) throws InterruptedException {
+    private void replace(int id) throws InterruptedException {
         long begunNanos = System.nanoTime();
-        servers.run(id).terminate();
-        servers.run(id).exitCode();
-        if (!released.remove(id)) {
-            released.add(id);
+        if (id == KILLED) {
+            while (!cluster.usesJournal(id)) {
+                awaitProgress();
+            }
+            cluster.node(id).killWithChildren();
         }
-        servers.start(id);
-        awaitHealth(client);
+        var node = cluster.restartInOtherVersion(id);
+        node.line(line -> line.startsWith("ready "));
+        if (id == KILLED) {
+            node.line(line -> line.contains("replayed the entries of"));
+        }
+        cluster.awaitHealth();
+        awaitProgress();
+        haveTheSameMetadata();
         System.out.printf(
-                "node %d runs %s after %d ms%n",
-                id,
-                released.contains(id) ? "the released version" : "this version",
+                "the nodes run %s after %d ms%n",
+                cluster.operator().admin().describeNodes().stream()
+                        .map(NodeDescription::version)
+                        .toList(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos));
-        haveTheSameMetadata(servers);
     }
 
-    private static void awaitHealth(WeirlogClient client) {
-        await("nothing is wrong", () -> {
-            try {
-                return client.admin().checkHealth().isEmpty();
-            } catch (WeirlogException e) {
-                throw new AssertionError("health is always told", e);
-            }
-        });
+    private void awaitProgress() {
+        SteppedLoad.awaitRound(loads);
+        kafka.awaitProgress();
+    }
+
+    private void checkArchive(long acknowledged) {
+        var operator = cluster.operator();
+        await("the archive has every record", () -> Checkpoints.archivedRecords(operator, TOPIC) >= acknowledged);
+        assertFalse(cluster.hasFirstSegment(TOPIC), "the first records are only in the archive");
+        System.out.println(Checkpoints.archivedRecords(operator, TOPIC) + " records archived");
     }
 
     /// Controllers of both versions decide alike. The metadata go on, so the nodes are asked until all of them tell
     /// of the same moment.
-    private static void haveTheSameMetadata(ServerProcesses servers) {
-        var clients = servers.addresses().stream().map(WeirlogClient::connect).toList();
+    private void haveTheSameMetadata() {
+        var clients =
+                IntStream.rangeClosed(1, NODES).mapToObj(cluster::operatorAt).toList();
         try {
             await("all nodes have the same metadata", () -> {
                 var hashes = clients.stream()
@@ -165,24 +181,13 @@ class RollingUpgradeTest {
         }
     }
 
-    private static void tellsWhoHoldsItUp(ServerProcesses servers) throws InterruptedException {
-        try (var info = Run.weirlog("cluster", "info", "-b", servers.address(1));
-                var upgrade = Run.weirlog("cluster", "upgrade", "--dry-run", "-b", servers.address(1))) {
-            info.success();
-            assertTrue(info.output().contains(" " + RELEASE.version()), info::output);
-            upgrade.success();
-            assertTrue(upgrade.output().contains("Feature level " + LEVEL + " changes:\n- "), upgrade::output);
-            for (int id = 2; id <= NODES; id++) {
-                assertTrue(upgrade.output().contains("Node " + id + " blocks the upgrade"), upgrade::output);
-            }
-        }
-    }
-
-    private static void raise(ServerProcesses servers) throws InterruptedException {
-        try (var upgrade = Run.weirlog("cluster", "upgrade", "--yes", "-b", servers.address(1))) {
-            assertEquals(
-                    "raised the feature level from " + RELEASE.featureLevel() + " to " + LEVEL,
-                    upgrade.success().getLast());
+    private void tellsWhoHoldsItUp() {
+        var info = String.join("\n", cluster.command("cluster info"));
+        assertTrue(info.contains(" " + RELEASE.version()), info);
+        var plan = String.join("\n", cluster.command("cluster upgrade --dry-run"));
+        assertTrue(plan.contains("Feature level " + LEVEL + " changes:\n- "), plan);
+        for (int id = 2; id <= NODES; id++) {
+            assertTrue(plan.contains("Node " + id + " blocks the upgrade"), plan);
         }
     }
 
@@ -191,7 +196,7 @@ class RollingUpgradeTest {
         var history = workload.history().entries();
         assertEquals(List.of(), HistoryChecker.check(history, 1_000));
         System.out.printf("%d records acknowledged%n", workload.history().acks());
-        assertEquals(List.of(), workload.failures());
+        assertEquals(List.of(), workload.failures(), () -> "the first cause: " + workload.firstFailure());
         var acknowledged = acknowledged(history);
         var member = readers.all().getFirst();
         await("the group has every record", () -> member.hasAll(acknowledged));
@@ -215,11 +220,8 @@ class RollingUpgradeTest {
         return acknowledged;
     }
 
-    private void thereIsNoWayBack(ServerProcesses servers) throws InterruptedException {
-        servers.run(NODES).terminate();
-        servers.run(NODES).exitCode();
-        released.add(NODES);
-        var refused = servers.launch(NODES);
+    private void thereIsNoWayBack() throws InterruptedException {
+        var refused = cluster.restartInOtherVersion(NODES);
         assertNotEquals(0, refused.exitCode(), refused::output);
         assertTrue(refused.output().contains("feature level"), refused::output);
     }

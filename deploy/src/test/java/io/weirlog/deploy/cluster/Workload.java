@@ -21,7 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Clients that go on writing and reading whatever happens, and write down what they see.
@@ -30,27 +32,38 @@ final class Workload implements AutoCloseable {
 
     private final String topic;
     private final int partitions;
-    private final List<String> addresses;
+    private final Supplier<WeirlogClient.Builder> clients;
     private final History history = new History();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicLong lastAckNanos = new AtomicLong(System.nanoTime());
     private final AtomicLong longestGapNanos = new AtomicLong();
     /// Sends whose records are in the log, at offsets that the broker did not know any more.
     private final Set<Long> withoutOffset = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
     private final Duration deliveryTimeout;
     private final Duration pause;
     private volatile boolean stopping;
 
     Workload(String topic, int partitions, List<String> addresses) {
-        this(topic, partitions, addresses, Duration.ofSeconds(10), Duration.ofMillis(5));
+        this(
+                topic,
+                partitions,
+                () -> WeirlogClient.builder().bootstrap(addresses),
+                Duration.ofSeconds(10),
+                Duration.ofMillis(5));
     }
 
-    /// @param deliveryTimeout how long writers go on trying with a record
+    /// @param deliveryTimeout how long writers go on trying with a record; a login or a lookup may take half of it
     /// @param pause of each writer between two records
-    Workload(String topic, int partitions, List<String> addresses, Duration deliveryTimeout, Duration pause) {
+    Workload(
+            String topic,
+            int partitions,
+            Supplier<WeirlogClient.Builder> clients,
+            Duration deliveryTimeout,
+            Duration pause) {
         this.topic = topic;
         this.partitions = partitions;
-        this.addresses = addresses;
+        this.clients = clients;
         this.deliveryTimeout = deliveryTimeout;
         this.pause = pause;
     }
@@ -61,6 +74,12 @@ final class Workload implements AutoCloseable {
                 .filter(entry -> entry instanceof Entry.SendFailed
                         || (entry instanceof Entry.SendUnknown(var _, var send) && !withoutOffset.contains(send)))
                 .toList();
+    }
+
+    /// Returns the cause of the first failed send, or null.
+    @Nullable
+    Throwable firstFailure() {
+        return firstFailure.get();
     }
 
     History history() {
@@ -77,10 +96,7 @@ final class Workload implements AutoCloseable {
     }
 
     private WeirlogClient connect() {
-        return WeirlogClient.builder()
-                .bootstrap(addresses)
-                .requestTimeout(Duration.ofSeconds(5))
-                .build();
+        return clients.get().requestTimeout(deliveryTimeout.dividedBy(2)).build();
     }
 
     private void write(int partition) {
@@ -127,6 +143,7 @@ final class Workload implements AutoCloseable {
             return new Entry.SendUnknown(process, send);
         }
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        firstFailure.compareAndSet(null, cause);
         var certain = cause instanceof WeirlogException problem
                 && problem.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED));
         return certain ? new Entry.SendFailed(process, send) : new Entry.SendUnknown(process, send);
