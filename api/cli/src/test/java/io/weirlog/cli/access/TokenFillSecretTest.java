@@ -12,7 +12,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.weirlog.cli.Console;
 import io.weirlog.cli.support.Json;
 import io.weirlog.server.fixture.TestAuthority;
-import io.weirlog.server.tls.TestHttps;
+import io.weirlog.server.fixture.TestHttps;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
