@@ -23,7 +23,7 @@ final class CompactionLoad extends SteppedLoad {
     private final Map<String, Optional<String>> latest = new HashMap<>();
 
     CompactionLoad(FullCluster cluster) {
-        super(cluster, Duration.ofMillis(50), ROUND);
+        super(cluster, Duration.ofMillis(500), ROUND);
         cluster.createTopic(
                 TOPIC,
                 1,

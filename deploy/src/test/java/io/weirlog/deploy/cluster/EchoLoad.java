@@ -31,6 +31,7 @@ final class EchoLoad implements AutoCloseable {
 
     private final String topic;
     private final int partitions;
+    private final Duration pollTime;
     private final AtomicInteger acknowledged = new AtomicInteger();
     /// The partition and offset of each number that the present reader has seen.
     private final Map<Integer, String> read = new ConcurrentHashMap<>();
@@ -50,6 +51,12 @@ final class EchoLoad implements AutoCloseable {
     }
 
     EchoLoad(String topic, int partitions) {
+        this(topic, partitions, POLL);
+    }
+
+    /// @param pollTime sets the pace: one record is written for each poll that finds nothing
+    EchoLoad(String topic, int partitions, Duration pollTime) {
+        this.pollTime = pollTime;
         this.topic = topic;
         this.partitions = partitions;
     }
@@ -64,7 +71,7 @@ final class EchoLoad implements AutoCloseable {
                 exchange(
                         (partition, value) ->
                                 producer.send(ProducerRecord.of(topic, value).toPartition(partition)),
-                        () -> consumer.poll(POLL)
+                        () -> consumer.poll(pollTime)
                                 .forEach(one -> seen(one.valueText().orElseThrow(), one.partition(), one.offset())));
             }
         });
@@ -81,7 +88,7 @@ final class EchoLoad implements AutoCloseable {
                 exchange(
                         (partition, value) -> producer.send(
                                 new org.apache.kafka.clients.producer.ProducerRecord<>(topic, partition, null, value)),
-                        () -> consumer.poll(POLL).forEach(one -> seen(one.value(), one.partition(), one.offset())));
+                        () -> consumer.poll(pollTime).forEach(one -> seen(one.value(), one.partition(), one.offset())));
             }
         });
     }

@@ -52,7 +52,7 @@ final class QueueLoad extends SteppedLoad {
     private final Set<Integer> early = ConcurrentHashMap.newKeySet();
 
     QueueLoad(FullCluster cluster) {
-        super(cluster, Duration.ofMillis(300), Fate.values().length);
+        super(cluster, Duration.ofSeconds(2), Fate.values().length);
         operator = cluster.operator();
         List.of(QUEUE, DEAD_TOPIC, RESULTS).forEach(topic -> cluster.createTopic(topic, 2, Map.of()));
         var settings = QueueSettings.builder()

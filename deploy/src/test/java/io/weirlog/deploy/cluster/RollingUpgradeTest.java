@@ -49,6 +49,7 @@ class RollingUpgradeTest {
     private static final int LEVEL = FeatureRange.SUPPORTED.max();
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 3;
+    private static final int RECORDS_MIN = 1_000;
     private static final int NODES = FullCluster.NODES;
 
     /// This node is killed instead of stopped, so that each version replays the other's journal.
@@ -59,10 +60,10 @@ class RollingUpgradeTest {
     /// seconds on a busy machine, and a broker that stops then learns late who leads its partitions.
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /// Some records are under way whenever a node stops; more would only keep the processors from starting it again.
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration PAUSE = Duration.ofMillis(400);
 
     private final FullCluster cluster;
-    private final EchoLoad kafka = new EchoLoad("payments", PARTITIONS);
+    private final EchoLoad kafka = new EchoLoad("payments", PARTITIONS, PAUSE);
     private final List<SteppedLoad> loads = new ArrayList<>();
 
     RollingUpgradeTest(@TempDir Path folder) throws IOException, InterruptedException {
@@ -108,6 +109,7 @@ class RollingUpgradeTest {
                     cluster.command("cluster upgrade --yes").getLast());
             awaitProgress();
 
+            await("enough records are written", () -> workload.history().acks() >= RECORDS_MIN);
             loads.forEach(SteppedLoad::stop);
             kafka.finish();
             workload.finish();
@@ -194,7 +196,7 @@ class RollingUpgradeTest {
     /// Nothing but what happens to every record is allowed: acknowledged, there once, in order, and read so.
     private static void check(Workload workload, CaughtUpReaders readers) {
         var history = workload.history().entries();
-        assertEquals(List.of(), HistoryChecker.check(history, 1_000));
+        assertEquals(List.of(), HistoryChecker.check(history, RECORDS_MIN));
         System.out.printf("%d records acknowledged%n", workload.history().acks());
         assertEquals(List.of(), workload.failures(), () -> "the first cause: " + workload.firstFailure());
         var acknowledged = acknowledged(history);

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 
 /// A program that takes numbered steps on a [FullCluster], and checks their results at the end. A step returns when its
 /// work is acknowledged. Any exception fails the test.
@@ -21,9 +20,10 @@ abstract class SteppedLoad implements AutoCloseable {
     private final int roundSteps;
     private final AtomicInteger acknowledged = new AtomicInteger();
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private volatile int goal;
     private volatile boolean stopping;
 
-    /// @param pause between two steps; it leaves the processors to restarting nodes
+    /// @param pause between two steps, unless the test waits for them; it leaves the processors to restarting nodes
     /// @param roundSteps so many steps in a row do each kind of work
     SteppedLoad(FullCluster cluster, Duration pause, int roundSteps) {
         this.client = cluster.program().build();
@@ -45,17 +45,18 @@ abstract class SteppedLoad implements AutoCloseable {
         while (!stopping) {
             step(acknowledged.get());
             acknowledged.incrementAndGet();
-            LockSupport.parkNanos(pause.toNanos());
+            if (acknowledged.get() >= goal) {
+                LockSupport.parkNanos(pause.toNanos());
+            }
         }
     }
 
     /// Waits until each load has done each kind of its work once more.
     static void awaitRound(List<SteppedLoad> loads) {
-        var goals = loads.stream()
-                .collect(Collectors.toMap(load -> load, load -> load.acknowledged.get() + load.roundSteps));
-        goals.forEach((load, goal) -> await(load.getClass().getSimpleName() + " goes on", () -> {
+        loads.forEach(load -> load.goal = load.acknowledged.get() + load.roundSteps);
+        loads.forEach(load -> await(load.getClass().getSimpleName() + " goes on", () -> {
             load.running.getNow(null);
-            return load.acknowledged.get() >= goal;
+            return load.acknowledged.get() >= load.goal;
         }));
     }
 

@@ -16,7 +16,7 @@ final class TopicMaker extends SteppedLoad {
     private final FullCluster cluster;
 
     TopicMaker(FullCluster cluster) {
-        super(cluster, Duration.ofSeconds(2), 1);
+        super(cluster, Duration.ofSeconds(5), 1);
         this.cluster = cluster;
     }
 

@@ -32,7 +32,7 @@ final class TransactionLoad extends SteppedLoad {
     private final Consumer uncommitted;
 
     TransactionLoad(FullCluster cluster) {
-        super(cluster, Duration.ofMillis(200), ROUND);
+        super(cluster, Duration.ofSeconds(2), ROUND);
         TOPICS.forEach(topic ->
                 cluster.createTopic(topic, 1, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0")));
         producer = client.transactions(NAME);
