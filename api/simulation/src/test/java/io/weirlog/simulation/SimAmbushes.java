@@ -196,7 +196,8 @@ final class SimAmbushes implements Activity {
         later(micros, () -> cluster.alterConfig(TopicConfigs.MIN_INSYNC_REPLICAS, cluster.plan.inSyncMin()));
     }
 
-    /// A broker without a replica takes the follower's place. If there is none, only the metadata stall.
+    /// A broker without a replica takes the follower's place. If there is none, or the follower is still being
+    /// added, only the metadata stall: the number of replicas must stay.
     private long moveUnnoticed(Target target) {
         var micros = micros(300, 1_200);
         var before = cluster.latestPartition(target.id()).settledReplicas();
@@ -208,7 +209,7 @@ final class SimAmbushes implements Activity {
                 .findFirst()
                 .ifPresent(after::add);
         stallMetadata(target.follower(), micros);
-        if (after.size() < before.size()) {
+        if (after.size() != before.size()) {
             return 2 * micros;
         }
         SimBrokerMoves.move(cluster, target.id(), Optional.of(after));
