@@ -2,7 +2,6 @@ package io.weirlog.server.transaction;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
-import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.grpc.transaction.PartitionConfirmations;
@@ -18,7 +17,7 @@ public final class TransactionPort {
         return TransactionsTopic.in(image).map(topic -> TransactionsTopic.partitionOf(transactionalId, topic));
     }
 
-    /// What the answer to [TransactionRequest.Confirm] is to the leader that has asked.
+    /// What the answer to `TransactionRequest.Confirm` is to the leader that has asked.
     public static Confirmation confirmation(String transactionalId, Answer<TransactionReply> answer) {
         return switch (answer) {
             case Answer.Given<TransactionReply>(TransactionReply.Open(var number)) -> new Confirmation.Open(number);
