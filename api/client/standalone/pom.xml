@@ -82,7 +82,10 @@
             <configuration>
               <outputDirectory>${sources}</outputDirectory>
               <resources>
-                <resource><directory>${checkout}/proto/src/main/java</directory></resource>
+                <resource>
+                  <directory>${checkout}/proto/src/main/java</directory>
+                  <excludes><exclude>io/weirlog/scheduler/**</exclude></excludes>
+                </resource>
                 <resource><directory>${checkout}/api/client/src/main/java</directory></resource>
               </resources>
             </configuration>

@@ -5,6 +5,7 @@ import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.scheduler.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -89,7 +90,7 @@ final class DirectoryMover {
     private synchronized void schedule(long delayMillis) {
         if (!closing) {
             timer = timer == null ? services.execution().timer() : timer;
-            timer.schedule(this::step, delayMillis);
+            timer.schedule(Scheduler.step("directory-moves", this::step, () -> schedule(LOOK_MILLIS)), delayMillis);
         }
     }
 

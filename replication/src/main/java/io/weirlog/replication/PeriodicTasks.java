@@ -61,21 +61,21 @@ final class PeriodicTasks {
 
     /// @param reportRecovery logs the progress of recovery, on the janitor's thread
     void start(ReplicaManagerConfig config, Execution execution, Runnable reportRecovery) {
-        janitor.every(config.retentionInterval().toMillis(), this::applyRetention);
+        janitor.every(config.retentionInterval().toMillis(), "retention", this::applyRetention);
         for (var folder : directories.online()) {
             // Each by itself: others must not wait for a disk that gives no answer.
             var timer = execution.timer();
             noting.add(timer);
-            timer.every(config.watermarkCheckpointInterval().toMillis(), () -> {
+            timer.every(config.watermarkCheckpointInterval().toMillis(), "watermark-checkpoint", () -> {
                 noteWatermarks(folder);
                 directories.measureStrays(folder);
             });
         }
-        janitor.every(TICK_MILLIS, reportRecovery);
-        ticks.every(TICK_MILLIS, () -> hosted.tick(services::nowMillis));
-        ticks.every(TICK_MILLIS, followers::tick);
+        janitor.every(TICK_MILLIS, "recovery-progress", reportRecovery);
+        ticks.every(TICK_MILLIS, "partition-ticks", () -> hosted.tick(services::nowMillis));
+        ticks.every(TICK_MILLIS, "follower-ticks", followers::tick);
         throttleMoves(config.reassignmentBytesPerSecond());
-        ticks.every(LINK_TICK_MILLIS, () -> services.links().tick(services.nowMillis()));
+        ticks.every(LINK_TICK_MILLIS, "link-ticks", () -> services.links().tick(services.nowMillis()));
     }
 
     synchronized void throttleMoves(OptionalLong bytesPerSecond) {
@@ -87,7 +87,7 @@ final class PeriodicTasks {
             bytesPerSecond.ifPresent(throttle::setRate);
         } else {
             var first = new ReassignmentThrottle(bytesPerSecond.orElseThrow(), services.clock()::nanoTime);
-            ticks.every(ALLOWANCE_MILLIS, () -> followers.allow(first));
+            ticks.every(ALLOWANCE_MILLIS, "move-throttle", () -> followers.allow(first));
             throttle = first;
         }
         followers.rateChanged(bytesPerSecond.isPresent());

@@ -371,6 +371,43 @@ class ArchitectureTest {
                 .check(WEIRLOG);
     }
 
+    /// An executor silently cancels a periodic task that throws.
+    @Test
+    void onlyTheSchedulerRepeatsTasks() {
+        assertEquals(Set.of("Scheduler"), Schedules.periodic(WEIRLOG));
+    }
+
+    /// A task that schedules its own next run needs `Scheduler.step`, unless it is no periodic task.
+    @Test
+    void tasksThatRescheduleThemselvesAreGuarded() {
+        var exempt = Set.of(
+                // Its periodic task repeats the same check.
+                "BrokerLifecycleManager",
+                // These retry or await a single operation.
+                "CoordinatorCalls",
+                "DelayedFetch",
+                "LeaderQuery",
+                "PartitionLogs",
+                "PendingAssignments",
+                "ProposingClient",
+                "Puts",
+                "RelayedFetch",
+                "RoutedTake",
+                "VoterChanges");
+        assertEquals(exempt, Schedules.unguardedLoops(WEIRLOG));
+    }
+
+    @Test
+    void theClientDoesNotUseTheScheduler() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.weirlog.client..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.weirlog.scheduler")
+                .check(WEIRLOG);
+    }
+
     @Test
     void nobodySleeps() {
         noClasses().should().callMethod(Thread.class, "sleep", long.class).check(WEIRLOG);

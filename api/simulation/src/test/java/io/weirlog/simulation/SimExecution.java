@@ -160,11 +160,11 @@ final class SimExecution implements Execution {
         private boolean stopped;
 
         @Override
-        public void every(long millis, Runnable task) {
+        public void every(long millis, String name, Runnable task) {
             life.after(TimeUnit.MILLISECONDS.toMicros(millis) + micros(500), () -> {
                 if (!stopped) {
                     task.run();
-                    every(millis, task);
+                    every(millis, name, task);
                 }
             });
         }

@@ -2,7 +2,9 @@ package io.weirlog.metadata.ratis;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.ratis.SilentVoters.Sight;
+import io.weirlog.scheduler.Scheduler;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -40,8 +42,8 @@ final class VoterConnections implements AutoCloseable {
 
     static VoterConnections watch(RaftServer server, RaftGroupId groupId) {
         var connections = new VoterConnections(server, groupId);
-        var _ = connections.timer.scheduleWithFixedDelay(
-                connections::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(
+                Duration.ofMillis(LOOK_MILLIS), connections.timer, "voter-connections", connections::look);
         return connections;
     }
 
@@ -53,8 +55,6 @@ final class VoterConnections implements AutoCloseable {
                     .forEach(this::replace);
         } catch (IOException e) {
             LOG.debug("nothing to watch: the quorum member is closed");
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("cannot see whether connections to other voters have died", e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.metadata.ratis;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumDescription.Progress;
+import io.weirlog.scheduler.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.concurrent.Executors;
@@ -42,8 +43,8 @@ final class VoterWatch implements AutoCloseable {
         var adjustable = AdjustableTimeouts.install(division);
         var backoff = new ElectionBackoff(
                 timeouts.electionMillis(), division.getInfo().getCurrentTerm(), nowMillis());
-        var _ = timer.scheduleWithFixedDelay(
-                () -> look(division, backoff, adjustable), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(
+                Duration.ofMillis(LOOK_MILLIS), timer, "voter-watch", () -> look(division, backoff, adjustable));
     }
 
     long flushWaitMillis() {
@@ -73,9 +74,10 @@ final class VoterWatch implements AutoCloseable {
             adjustable.set(heir.isPresent() ? backoff.standBack(now) : wanted);
             electionMillis = division.properties().maxRpcTimeoutMs();
             heir.ifPresent(voter -> handOver(voter, now));
-        } catch (RuntimeException | OutOfMemoryError e) {
-            if (info.isAlive() && !timer.isShutdown()) {
-                LOG.warn("cannot watch the elections and the metadata's disk", e);
+        } catch (RuntimeException e) {
+            // Ratis throws if the member closes during the check.
+            if (info.isAlive()) {
+                throw e;
             }
         }
     }

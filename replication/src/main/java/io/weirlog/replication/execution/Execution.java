@@ -88,8 +88,10 @@ public interface Execution {
 
     /// Runs tasks later, one at a time.
     interface Timer extends DelayedTasks {
-        /// Runs the task again and again, with a pause of `millis` before each run.
-        void every(long millis, Runnable task);
+        /// Runs the task again and again, with a pause of `millis` before each run, even after a failure.
+        ///
+        /// @param name identifies the task in the log and the metrics
+        void every(long millis, String name, Runnable task);
 
         /// Starts no more tasks, and interrupts the one that is running.
         void stop();

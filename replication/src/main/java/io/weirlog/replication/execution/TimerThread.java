@@ -1,5 +1,7 @@
 package io.weirlog.replication.execution;
 
+import io.weirlog.scheduler.Scheduler;
+import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,19 +17,8 @@ final class TimerThread implements Execution.Timer {
             Thread.ofPlatform().daemon().name("weirlog-janitor").factory());
 
     @Override
-    public void every(long millis, Runnable task) {
-        var _ = thread.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (RuntimeException | OutOfMemoryError e) {
-                        // The next one must come all the same.
-                        LOG.error("a periodic task failed", e);
-                    }
-                },
-                millis,
-                millis,
-                TimeUnit.MILLISECONDS);
+    public void every(long millis, String name, Runnable task) {
+        var _ = Scheduler.every(Duration.ofMillis(millis), thread, name, task);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.weirlog.log.ScrubFinding;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.scheduler.Scheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -133,13 +134,12 @@ final class DirectoryScrubber {
 
     private void runIn(long millis) {
         var run = ++runs;
-        timer.schedule(
-                () -> {
-                    if (run == runs) {
-                        runIn(step());
-                    }
-                },
-                millis);
+        Runnable latest = () -> {
+            if (run == runs) {
+                runIn(step());
+            }
+        };
+        timer.schedule(Scheduler.step("scrub", latest, () -> runIn(RETRY_MILLIS)), millis);
     }
 
     /// Returns the pause before the next step.
@@ -149,9 +149,6 @@ final class DirectoryScrubber {
             return requested != null ? stepOfRequest(requested) : stepOfPass();
         } catch (IOException e) {
             LOG.warn("the scrubber pauses: {}", e.toString());
-            return RETRY_MILLIS;
-        } catch (OutOfMemoryError e) {
-            LOG.error("the scrubber pauses", e);
             return RETRY_MILLIS;
         }
     }

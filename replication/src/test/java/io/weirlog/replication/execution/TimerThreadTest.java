@@ -13,7 +13,7 @@ class TimerThreadTest {
         var runs = new CountDownLatch(3);
         var timer = new TimerThread();
         try {
-            timer.every(1, () -> {
+            timer.every(1, "test", () -> {
                 runs.countDown();
                 throw new OutOfMemoryError("as the test wants it");
             });

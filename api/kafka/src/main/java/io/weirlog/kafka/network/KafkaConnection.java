@@ -14,6 +14,7 @@ import io.weirlog.kafka.network.Exchange.Result;
 import io.weirlog.log.DamagedLogException;
 import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.tls.TlsFailure;
 import java.io.IOException;
@@ -85,10 +86,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        var intervalNanos = port.timing().checkInterval().toNanos();
-        var checks = context.executor()
-                .scheduleWithFixedDelay(
-                        () -> checkTimeouts(context), intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+        var checks = Scheduler.every(
+                port.timing().checkInterval(), context.executor(), "kafka-timeouts", () -> checkTimeouts(context));
         var _ = context.channel().closeFuture().addListener(_ -> checks.cancel(false));
     }
 

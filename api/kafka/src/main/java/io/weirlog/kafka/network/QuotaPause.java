@@ -2,6 +2,7 @@ package io.weirlog.kafka.network;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;
 import java.time.Duration;
@@ -45,8 +46,12 @@ final class QuotaPause {
     }
 
     private void checkLater(ChannelHandlerContext context, Runnable over, long leftNanos) {
-        var _ = context.executor()
-                .schedule(() -> check(context, over), Math.min(leftNanos, CHECK_NANOS_MAX), TimeUnit.NANOSECONDS);
+        var step = Scheduler.step("kafka-quota-pause", () -> check(context, over), () -> {
+            if (on) {
+                checkLater(context, over, CHECK_NANOS_MAX);
+            }
+        });
+        var _ = context.executor().schedule(step, Math.min(leftNanos, CHECK_NANOS_MAX), TimeUnit.NANOSECONDS);
     }
 
     private void check(ChannelHandlerContext context, Runnable over) {

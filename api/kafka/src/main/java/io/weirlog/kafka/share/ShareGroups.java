@@ -5,10 +5,12 @@ import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.QueueSettings;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -37,13 +39,11 @@ public final class ShareGroups {
         this.members = new ShareMembers(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
         this.sessions = new ShareSessions(bytesMax, broker.entries().queues()::settleHeld);
         // The task ends with the node's timers.
-        var _ = broker.dependencies()
-                .timers()
-                .scheduleWithFixedDelay(
-                        () -> sessions.releaseMoved(this::leads),
-                        LEADER_CHECK_MILLIS,
-                        LEADER_CHECK_MILLIS,
-                        TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(
+                Duration.ofMillis(LEADER_CHECK_MILLIS),
+                broker.dependencies().timers(),
+                "share-sessions",
+                () -> sessions.releaseMoved(this::leads));
     }
 
     ShareQueues queues() {

@@ -13,9 +13,11 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RebalanceRequest;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.RebalanceImage;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LiveConfig;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
@@ -51,24 +53,18 @@ public final class Rebalancer implements AutoCloseable {
         this.feed = feed;
         this.brokers = brokers;
         this.config = config;
-        var _ = thread.scheduleWithFixedDelay(this::tick, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(Duration.ofMillis(ROUND_MILLIS), thread, "rebalance", this::tick);
     }
 
     private void tick() {
-        try {
-            if (role.get() instanceof QuorumRole.Active active) {
-                if (active.term() != term) {
-                    term = active.term();
-                    machine = new BalanceMachine();
-                }
-                round();
-            } else {
-                machine = new BalanceMachine(); // Frees the plan.
+        if (role.get() instanceof QuorumRole.Active active) {
+            if (active.term() != term) {
+                term = active.term();
+                machine = new BalanceMachine();
             }
-        } catch (RuntimeException | OutOfMemoryError e) {
-            if (!thread.isShutdown()) {
-                LOG.error("a round of rebalancing failed", e);
-            }
+            round();
+        } else {
+            machine = new BalanceMachine(); // Frees the plan.
         }
     }
 

@@ -15,6 +15,7 @@ import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.NotActive;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
@@ -99,7 +100,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         this.epoch = epoch;
         this.incarnation = incarnation;
         this.subject = subject;
-        var _ = timer.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.nowAndEvery(Duration.ofMillis(LOOK_MILLIS), timer, "broker-heartbeats", this::check);
     }
 
     public BrokerEpoch epoch() {
@@ -166,15 +167,6 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             wait(left);
         }
         return true;
-    }
-
-    /// An exception would end the heartbeats for good, be it for want of memory for a moment.
-    private void look() {
-        try {
-            check();
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("no heartbeat could be sent", e);
-        }
     }
 
     private synchronized void check() {

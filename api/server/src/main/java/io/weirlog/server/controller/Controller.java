@@ -25,8 +25,10 @@ import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.FeatureGate;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +79,7 @@ public final class Controller implements Submitter, AutoCloseable {
         this.liveness = new BrokerLiveness(times);
         this.balancer = new LeaderBalancer(balance);
         this.late = new LateReplicas(times.sessionMillis());
-        var _ = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(Duration.ofMillis(TICK_MILLIS), thread, "controller", this::tick);
     }
 
     /// Replaces the rules by which leadership returns to preferred leaders.
@@ -201,13 +203,9 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     private void tick() {
-        try {
-            followRole();
-            step(new Event.Tick(nowMillis()));
-            balance();
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("the controller could not check the brokers' sessions", e);
-        }
+        followRole();
+        step(new Event.Tick(nowMillis()));
+        balance();
     }
 
     /// Becomes what the quorum's member is.

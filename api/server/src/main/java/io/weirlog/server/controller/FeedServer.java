@@ -17,6 +17,7 @@ import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.controller.RecentChanges;
 import io.weirlog.metadata.controller.RecentChanges.Next;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.v1.ErrorReason;
@@ -29,7 +30,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -75,8 +75,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     ///     either, and go to another controller.
     public FeedServer(MetadataFeed feed, BooleanSupplier informed) {
         this.informed = informed;
-        var millis = HEARTBEAT_INTERVAL.toMillis();
-        var _ = thread.scheduleAtFixedRate(this::tick, millis, millis, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(HEARTBEAT_INTERVAL, thread, "metadata-heartbeats", this::heartbeat);
         subscription = feed.subscribe(this);
     }
 
@@ -200,15 +199,6 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
                     "this node is not one of the controllers: follow another one"))));
         } catch (IllegalStateException alreadyEnded) {
             LOG.debug("a metadata follower had disconnected");
-        }
-    }
-
-    /// An exception would end the heartbeats for good.
-    private void tick() {
-        try {
-            heartbeat();
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("no heartbeat could be sent to the metadata followers", e);
         }
     }
 

@@ -8,12 +8,12 @@ import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.InternalTopicRules;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,21 +34,16 @@ public final class InternalTopicMaintenance implements AutoCloseable {
         this.role = role;
         this.quorum = quorum;
         this.feed = feed;
-        var _ = timer.scheduleWithFixedDelay(
-                this::check, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(interval, timer, "internal-topics", this::check);
     }
 
     private void check() {
-        try {
-            if (role.get() instanceof QuorumRole.Active) {
-                var image = feed.image();
-                for (var topic : InternalTopicRules.topics(image)) {
-                    InternalTopicRules.nextChange(image, topic, new RequestId(UUID.randomUUID()))
-                            .ifPresent(command -> propose(topic.name(), command));
-                }
+        if (role.get() instanceof QuorumRole.Active) {
+            var image = feed.image();
+            for (var topic : InternalTopicRules.topics(image)) {
+                InternalTopicRules.nextChange(image, topic, new RequestId(UUID.randomUUID()))
+                        .ifPresent(command -> propose(topic.name(), command));
             }
-        } catch (RuntimeException e) {
-            LOG.error("the internal topics could not be checked", e);
         }
     }
 

@@ -19,6 +19,7 @@ import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
@@ -67,7 +68,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         this.connections = connections;
         this.feed = feed;
         this.state = feed.image().state();
-        var _ = watch.scheduleWithFixedDelay(this::look, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = Scheduler.nowAndEvery(CHECK_INTERVAL, watch, "metadata-feed", this::check);
     }
 
     @Override
@@ -78,15 +79,6 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     @Override
     public MetadataImage image() {
         return feed.image();
-    }
-
-    /// An exception would end the watch, and with it all news.
-    private void look() {
-        try {
-            check();
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("no controller can be followed right now", e);
-        }
     }
 
     /// Connects if nothing is connected, and gives up a stream that has been silent for too long.

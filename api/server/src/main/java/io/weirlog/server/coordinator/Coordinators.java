@@ -7,6 +7,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.scheduler.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -228,7 +229,8 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                         _ -> new ReloadBackoff(new SplittableRandom(partition.hashCode() ^ nowNanos), now))
                 .nextMillis(now);
         try {
-            var _ = dependencies.timers().schedule(() -> again(partition), wait, TimeUnit.MILLISECONDS);
+            var step = Scheduler.step("coordinator-reload", () -> again(partition), () -> ended(partition));
+            var _ = dependencies.timers().schedule(step, wait, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the node stops", e);
         }

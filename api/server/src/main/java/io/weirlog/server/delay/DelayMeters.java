@@ -4,12 +4,13 @@ import com.google.common.collect.Maps;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.weirlog.coordinator.delay.Tally;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.metrics.DynamicGauge;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 
 /// The metrics of the steps that this broker leads. Their sums over all brokers describe the cluster.
 public final class DelayMeters implements AutoCloseable {
@@ -31,7 +32,7 @@ public final class DelayMeters implements AutoCloseable {
                 "weirlog.delayed.dropped.jobs",
                 "Delayed records that were dropped because their topic was deleted",
                 counts::droppedRecords);
-        this.updates = timers.scheduleWithFixedDelay(this::update, 1, 1, TimeUnit.SECONDS);
+        this.updates = Scheduler.every(Duration.ofSeconds(1), timers, "delay-meters", this::update);
     }
 
     private void update() {

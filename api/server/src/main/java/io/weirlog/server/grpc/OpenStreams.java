@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc;
 
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import java.time.Duration;
 import java.util.Optional;
@@ -40,8 +41,7 @@ public final class OpenStreams implements AutoCloseable {
     /// @param timer is shut down when this is closed
     public OpenStreams(ScheduledExecutorService timer) {
         this.timer = timer;
-        var millis = HEARTBEAT_INTERVAL.toMillis();
-        var _ = timer.scheduleAtFixedRate(() -> tellAll(OpenStream::heartbeat), millis, millis, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(HEARTBEAT_INTERVAL, timer, "stream-heartbeats", () -> tellAll(OpenStream::heartbeat));
     }
 
     public void opened(OpenStream stream) {

@@ -7,15 +7,16 @@ import io.weirlog.internal.v1.GroupLagRound;
 import io.weirlog.internal.v1.ReadHistoryRequest;
 import io.weirlog.internal.v1.ReadHistoryResponse;
 import io.weirlog.replication.TopicTraffic.Totals;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.history.SeriesStore.SeriesKey;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,8 +48,8 @@ public final class BrokerHistory {
 
     /// Samples the traffic counters until the result is closed.
     public AutoCloseable sample(Supplier<Map<TopicId, Totals>> counters, ScheduledExecutorService timers) {
-        var task = timers.scheduleWithFixedDelay(
-                () -> recordTraffic(counters.get()), SLOT_MILLIS, SLOT_MILLIS, TimeUnit.MILLISECONDS);
+        var task =
+                Scheduler.every(Duration.ofMillis(SLOT_MILLIS), timers, "history", () -> recordTraffic(counters.get()));
         return () -> task.cancel(false);
     }
 

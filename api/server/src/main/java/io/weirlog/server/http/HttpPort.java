@@ -11,11 +11,13 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.security.Admission;
 import io.weirlog.server.tls.HttpTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -73,7 +75,7 @@ public final class HttpPort implements AutoCloseable {
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
         listening = bound.channel();
-        var _ = network.scheduleWithFixedDelay(this::closeOverdue, 1, 1, TimeUnit.SECONDS);
+        var _ = Scheduler.every(Duration.ofSeconds(1), network, "http-timeouts", this::closeOverdue);
     }
 
     /// @param tls empty: the port speaks plain HTTP

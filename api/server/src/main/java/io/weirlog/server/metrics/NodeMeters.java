@@ -1,5 +1,6 @@
 package io.weirlog.server.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -11,7 +12,10 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weirlog.common.BrokerId;
+import io.weirlog.scheduler.TaskFailures;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The one place where the meters of a node come together: those of the JVM and the process from the start, the rest
@@ -19,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class NodeMeters implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Runnable> refreshers = new CopyOnWriteArrayList<>();
+    private final Set<String> tasks = ConcurrentHashMap.newKeySet();
     private final JvmGcMetrics collections = new JvmGcMetrics();
 
     /// @param node told with each meter: several nodes may live in one process
@@ -31,6 +36,19 @@ public final class NodeMeters implements AutoCloseable {
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         collections.bindTo(registry);
+        refreshers.add(this::registerTasks);
+    }
+
+    /// Tasks begin at any time. The registry warns of a counter that is registered twice.
+    private void registerTasks() {
+        for (var task : TaskFailures.all()) {
+            if (tasks.add(task.name())) {
+                FunctionCounter.builder("weirlog.task.failures", task, TaskFailures::count)
+                        .description("Runs of a periodic task that failed unexpectedly, in this process")
+                        .tag("task", task.name())
+                        .register(registry);
+            }
+        }
     }
 
     public MeterRegistry registry() {

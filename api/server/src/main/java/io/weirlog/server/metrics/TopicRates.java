@@ -3,13 +3,14 @@ package io.weirlog.server.metrics;
 import io.weirlog.common.TopicId;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.TopicTraffic.Totals;
+import io.weirlog.scheduler.Scheduler;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 
 /// How much clients write to each topic here and read from it, over the last 15 seconds or so: for people who look at
 /// it now and then, and have no former figure to compare with. Thread-safe.
@@ -32,7 +33,7 @@ public final class TopicRates implements AutoCloseable {
     public TopicRates(ReplicaManager partitions, ScheduledExecutorService timers) {
         this.partitions = partitions;
         sample();
-        sampling = timers.scheduleWithFixedDelay(this::sample, SAMPLE_SECONDS, SAMPLE_SECONDS, TimeUnit.SECONDS);
+        sampling = Scheduler.every(Duration.ofSeconds(SAMPLE_SECONDS), timers, "topic-rates", this::sample);
     }
 
     private synchronized void sample() {

@@ -1,12 +1,13 @@
 package io.weirlog.server.metrics;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.request.ClientIdentity;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -121,7 +122,7 @@ public final class UserMeters implements AutoCloseable {
 
     /// @param timers whose shutdown ends the checks
     public void forgetIdleOn(ScheduledExecutorService timers) {
-        var _ = timers.scheduleWithFixedDelay(this::forgetIdle, IDLE_MINUTES, IDLE_MINUTES, TimeUnit.MINUTES);
+        var _ = Scheduler.every(Duration.ofMinutes(IDLE_MINUTES), timers, "user-meters", this::forgetIdle);
     }
 
     /// Forgets the users that have no connection, and have made no request since the last call.

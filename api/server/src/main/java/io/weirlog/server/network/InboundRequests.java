@@ -17,6 +17,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
@@ -137,12 +138,11 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         own = context;
         client = Optional.of(
                 ClientIdentity.at(port, Optional.ofNullable(context.channel().remoteAddress())));
-        var looking = context.executor()
-                .scheduleAtFixedRate(
-                        () -> endLateOnes(context),
-                        requestNanosMax / LOOKS,
-                        requestNanosMax / LOOKS,
-                        TimeUnit.NANOSECONDS);
+        var looking = Scheduler.every(
+                Duration.ofNanos(requestNanosMax / LOOKS),
+                context.executor(),
+                "grpc-timeouts",
+                () -> endLateOnes(context));
         var _ = context.channel().closeFuture().addListener(_ -> {
             looking.cancel(false);
             closed = true;

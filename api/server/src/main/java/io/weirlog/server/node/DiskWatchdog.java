@@ -4,12 +4,14 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.replication.core.DiskHealth;
 import io.weirlog.replication.directory.DiskWatch;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,8 +46,7 @@ final class DiskWatchdog implements AutoCloseable {
     DiskWatchdog(long timeoutMillis, MeterRegistry registry) {
         this.timeoutMillis = timeoutMillis;
         this.registry = registry;
-        var _ = thread.scheduleWithFixedDelay(
-                this::look, DiskWatch.TICK_MILLIS, DiskWatch.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(Duration.ofMillis(DiskWatch.TICK_MILLIS), thread, "disk-watchdog", this::look);
     }
 
     private static ScheduledExecutorService executor(String name) {
@@ -70,8 +71,8 @@ final class DiskWatchdog implements AutoCloseable {
                 directory,
                 () -> watch.verdict().delayMillis() / 1e3);
         var prober = executor("weirlog-disk-probe");
-        var _ = prober.scheduleWithFixedDelay(
-                new Probe(probed.resolve(PROBE), watch), 0, PROBE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.nowAndEvery(
+                Duration.ofMillis(PROBE_MILLIS), prober, "disk-probe", new Probe(probed.resolve(PROBE), watch));
         resources.opened((AutoCloseable) () -> {
             prober.shutdown();
             var _ = prober.awaitTermination(PROBE_MILLIS, TimeUnit.MILLISECONDS);
@@ -121,28 +122,23 @@ final class DiskWatchdog implements AutoCloseable {
                 options = Set.of(StandardOpenOption.WRITE);
                 channel.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
                 channel.force(false);
-            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            } catch (IOException e) {
                 LOG.debug("{} cannot be written", file, e);
             }
         }
     }
 
-    /// An exception would end the watch for good.
     private void look() {
-        try {
-            for (var disk : disks) {
-                var before = disk.watch().verdict();
-                var now = disk.watch().look(nowMillis(), disk.otherWaitMillis().getAsLong());
-                if (now.isFailed() && !before.isFailed()) {
-                    LOG.warn("the disk under {} has not answered for {} ms", disk.directory(), now.delayMillis());
-                } else if (before.isFailed() && !now.isFailed()) {
-                    LOG.info("the disk under {} answers in time again", disk.directory());
-                }
+        for (var disk : disks) {
+            var before = disk.watch().verdict();
+            var now = disk.watch().look(nowMillis(), disk.otherWaitMillis().getAsLong());
+            if (now.isFailed() && !before.isFailed()) {
+                LOG.warn("the disk under {} has not answered for {} ms", disk.directory(), now.delayMillis());
+            } else if (before.isFailed() && !now.isFailed()) {
+                LOG.info("the disk under {} answers in time again", disk.directory());
             }
-            listeners.forEach(Runnable::run);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("the disk check failed", e);
         }
+        listeners.forEach(Runnable::run);
     }
 
     static long nowMillis() {

@@ -9,6 +9,7 @@ import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
 import io.weirlog.server.archive.ArchiveLag;
@@ -18,6 +19,7 @@ import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
 import io.weirlog.server.store.MeteredStore;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,14 +32,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Opens a broker's object store and owns the threads that use it. It exists only if `archive.url` is set.
 ///
 /// The users of the executors bound the number of their own tasks.
 final class NodeArchive implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeArchive.class);
     private static final long STOP_MILLIS_MAX = 1000;
     private static final long PROBE_TICK_MILLIS = 500;
     private static final long CLAIM_SECONDS_MAX = 10;
@@ -88,7 +87,7 @@ final class NodeArchive implements AutoCloseable {
             probes.execute(tried::countDown);
             var _ = tried.await(CLAIM_SECONDS_MAX, TimeUnit.SECONDS);
         }
-        var _ = probes.scheduleWithFixedDelay(marker::tick, 0, PROBE_TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.nowAndEvery(Duration.ofMillis(PROBE_TICK_MILLIS), probes, "archive-probe", marker::tick);
     }
 
     private void claim() {
@@ -130,16 +129,8 @@ final class NodeArchive implements AutoCloseable {
                 new Random(ThreadLocalRandom.current().nextLong()));
         var started = new ArchiveUploader(settings, ports, timer, uploads);
         uploader = Optional.of(started);
-        var _ = timer.scheduleWithFixedDelay(() -> tick(started), 0, settings.tickMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    /// An exception would cancel all later ticks.
-    private static void tick(ArchiveUploader started) {
-        try {
-            started.tick();
-        } catch (RuntimeException e) {
-            LOG.error("uploads to the archive could not be scheduled", e);
-        }
+        var _ = Scheduler.nowAndEvery(
+                Duration.ofMillis(settings.tickMillis()), timer, "archive-uploads", started::tick);
     }
 
     ArchiveReporter.Source status() {

@@ -2,9 +2,11 @@ package io.weirlog.server.partition;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.Timers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +85,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         this.executor = Timers.named("weirlog-disk-reserve");
         measure();
         directories.forEach(this::meters);
-        var _ = executor.scheduleWithFixedDelay(this::look, MEASURE_MILLIS, MEASURE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(Duration.ofMillis(MEASURE_MILLIS), executor, "disk-reserve", this::measure);
     }
 
     private void meters(Directory directory) {
@@ -101,15 +103,6 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
 
     private void gauge(String name, String description, Directory directory, Supplier<Number> value) {
         meters.gauge(name, description, value, "directory", directory.folder.toString());
-    }
-
-    /// An exception would end the measuring, and the disks would fill to the last byte.
-    private void look() {
-        try {
-            measure();
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("the free space of the data directories could not be measured", e);
-        }
     }
 
     private void measure() {

@@ -6,6 +6,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.QueueDescription;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
@@ -65,8 +66,7 @@ public final class QueueMeters implements AutoCloseable {
         this.idle =
                 new DynamicGauge("weirlog.queue.idle.workers", "Requests and streams that wait for a job", registry);
         this.full = new DynamicGauge("weirlog.queue.full", "1 if a limit keeps new jobs back", registry);
-        var _ = timer.scheduleWithFixedDelay(
-                this::measure, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(interval, timer, "queue-meters", this::measure);
     }
 
     private void measure() {

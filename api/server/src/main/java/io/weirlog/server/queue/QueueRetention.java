@@ -10,13 +10,14 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.QueuePartition;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ public final class QueueRetention implements MetadataListener {
     public void onSnapshot(MetadataImage image) {
         if (!started && !timers.isShutdown() && QueuesTopic.in(image).isPresent()) {
             started = true;
-            var _ = timers.scheduleWithFixedDelay(this::round, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = Scheduler.every(Duration.ofMillis(INTERVAL_MILLIS), timers, "queue-retention", this::round);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.server.quota;
 
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.MemoryBudget;
 import io.weirlog.server.request.Throttle.Use;
@@ -177,11 +178,12 @@ final class TurnQueues {
         }
     }
 
-    private void checkLater(Rate rate, Queue queue) {
+    private synchronized void checkLater(Rate rate, Queue queue) {
         long pauseNanos = Math.clamp(rate.charge(nanoTime.getAsLong(), 0), PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         try {
-            var _ = waiting.timer()
-                    .schedule(() -> check(rate, queue).forEach(this::proceed), pauseNanos, TimeUnit.NANOSECONDS);
+            var step = Scheduler.step(
+                    "quota-turns", () -> check(rate, queue).forEach(this::proceed), () -> checkLater(rate, queue));
+            var _ = waiting.timer().schedule(step, pauseNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             // The node is stopping, and ends its calls and connections.
         }

@@ -6,9 +6,11 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -62,8 +64,8 @@ public final class Checkpointer implements AutoCloseable {
         this.sweep = sweep;
         intervalMillis = context.config().checkpointInterval().toMillis();
         keepMillis = context.config().keep().toMillis();
-        var _ = writer.scheduleWithFixedDelay(this::tick, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
-        var _ = sweeper.scheduleWithFixedDelay(this::sweepIfDue, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(Duration.ofMillis(intervalMillis), writer, "archive-checkpoint", this::tick);
+        var _ = Scheduler.every(Duration.ofMillis(intervalMillis), sweeper, "archive-sweep", this::sweepIfDue);
     }
 
     /// Returns for how long this broker has been a candidate without seeing a new checkpoint.

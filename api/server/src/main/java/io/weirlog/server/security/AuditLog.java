@@ -3,6 +3,7 @@ package io.weirlog.server.security;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.Loggers;
@@ -23,7 +24,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,6 @@ public final class AuditLog implements AutoCloseable {
     static final String LOGGER = Loggers.TRAIL;
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
-    private static final Logger OWN_LOG = LoggerFactory.getLogger(AuditLog.class);
     private static final long FLUSH_SECONDS = 5;
     private static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final Duration LOGIN_INTERVAL = Duration.ofMinutes(10);
@@ -81,15 +80,11 @@ public final class AuditLog implements AutoCloseable {
 
     /// From now on, writes queued events and the counts of merged ones when they are due.
     public void start() {
-        var _ = timer.scheduleWithFixedDelay(this::flush, FLUSH_SECONDS, FLUSH_SECONDS, TimeUnit.SECONDS);
+        var _ = Scheduler.every(Duration.ofSeconds(FLUSH_SECONDS), timer, "audit", this::flush);
     }
 
     void flush() {
-        try {
-            write(shares.flush(clock.instant(), false));
-        } catch (RuntimeException e) {
-            OWN_LOG.error("could not write the queued lines of the audit trail; will retry", e);
-        }
+        write(shares.flush(clock.instant(), false));
     }
 
     /// Records a missing right. The clients of one user share its line.

@@ -1,6 +1,7 @@
 package io.weirlog.server.security;
 
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.ConfigKey;
@@ -9,10 +10,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -52,8 +53,7 @@ public final class TokenFiles implements AutoCloseable {
             throw new NodeStartException(tokens.sharedProblem());
         }
         if (!tokens.files().isEmpty()) {
-            var _ = tokens.timer.scheduleWithFixedDelay(
-                    tokens::reload, RELOAD_MILLIS, RELOAD_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = Scheduler.every(Duration.ofMillis(RELOAD_MILLIS), tokens.timer, "token-reload", tokens::reload);
         }
         return tokens;
     }

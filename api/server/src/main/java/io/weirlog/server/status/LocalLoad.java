@@ -5,6 +5,7 @@ import io.weirlog.internal.v1.DiskLoad;
 import io.weirlog.internal.v1.LoadReport;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.TopicTraffic.Totals;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.metrics.AppendLatencies;
@@ -12,13 +13,13 @@ import io.weirlog.server.partition.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// Measures this broker's disks, replicas, traffic and latency for rebalancing. Thread-safe.
@@ -58,7 +59,7 @@ public final class LocalLoad implements AutoCloseable {
         this.reserve = reserve;
         this.latencies = latencies;
         this.config = config;
-        sampling = timers.scheduleWithFixedDelay(this::sample, SAMPLE_SECONDS, SAMPLE_SECONDS, TimeUnit.SECONDS);
+        sampling = Scheduler.every(Duration.ofSeconds(SAMPLE_SECONDS), timers, "load", this::sample);
     }
 
     private void sample() {

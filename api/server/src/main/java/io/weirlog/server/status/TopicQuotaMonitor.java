@@ -10,8 +10,10 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.access.CapacityKey;
 import io.weirlog.metadata.access.CapacityQuotas;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.metrics.DynamicGauge;
 import io.weirlog.server.partition.StorageQuotas;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,18 +93,15 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
         }
         var _ = settle();
         if (followed.prefixCount() > 0) {
-            rounds = timers.scheduleWithFixedDelay(this::tick, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            rounds = Scheduler.nowAndEvery(Duration.ofMillis(INTERVAL_MILLIS), timers, "topic-quotas", this::tick);
         }
     }
 
     private void tick() {
-        // An exception would end the timer, and the quotas with it.
-        var _ = CompletableFuture.completedFuture(null)
-                .thenCompose(_ -> measure())
-                .exceptionally(failure -> {
-                    LOG.warn("the use of the quotas on topics could not be measured", failure);
-                    return List.of();
-                });
+        var _ = measure().exceptionally(failure -> {
+            LOG.warn("the use of the quotas on topics could not be measured", failure);
+            return List.of();
+        });
     }
 
     /// Asks the brokers now, and returns the use of all limits on topics within half a second.

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.tls.TlsKeys;
 import java.security.cert.X509Certificate;
@@ -13,7 +14,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -51,8 +51,7 @@ final class CertificateReloader implements AutoCloseable {
         expiry("node", () -> keys.current().own().stream().map(mine -> mine.certificate()));
         expiry("authority", () -> keys.current().authorities().stream());
         logged = logLifetime();
-        var _ = timer.scheduleWithFixedDelay(
-                this::look, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(interval, timer, "tls-reload", this::look);
     }
 
     private Counter reloads(String result) {
@@ -81,26 +80,22 @@ final class CertificateReloader implements AutoCloseable {
     }
 
     private void look() {
-        try {
-            switch (keys.reload()) {
-                case TlsKeys.Reload.Unchanged() -> {
-                    // As nearly always.
-                }
-                case TlsKeys.Reload.Changed() -> {
-                    changed.increment();
-                    LOG.info("new TLS certificates are in use for new connections");
-                    logged = logLifetime();
-                }
-                case TlsKeys.Reload.Failed(var message) -> {
-                    failed.increment();
-                    LOG.error("the TLS files have changed but cannot be used; keeping the old ones: {}", message);
-                }
+        switch (keys.reload()) {
+            case TlsKeys.Reload.Unchanged() -> {
+                // As nearly always.
             }
-            if (lifetime() != logged) {
+            case TlsKeys.Reload.Changed() -> {
+                changed.increment();
+                LOG.info("new TLS certificates are in use for new connections");
                 logged = logLifetime();
             }
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("the TLS files could not be checked; keeping the old ones", e);
+            case TlsKeys.Reload.Failed(var message) -> {
+                failed.increment();
+                LOG.error("the TLS files have changed but cannot be used; keeping the old ones: {}", message);
+            }
+        }
+        if (lifetime() != logged) {
+            logged = logLifetime();
         }
     }
 

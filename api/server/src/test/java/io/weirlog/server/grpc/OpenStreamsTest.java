@@ -50,7 +50,7 @@ class OpenStreamsTest {
         var every = new AtomicReference<Runnable>();
         var timer = new ScheduledThreadPoolExecutor(1) {
             @Override
-            public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long first, long period, TimeUnit unit) {
+            public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long period, TimeUnit unit) {
                 every.set(task);
                 return super.schedule(() -> {}, 0, unit);
             }

@@ -8,6 +8,7 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.weirlog.scheduler.TaskFailures;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -145,5 +146,12 @@ public final class SimThreads {
             throw (StatusRuntimeException) response.exceptionNow();
         }
         return response.resultNow();
+    }
+
+    /// A periodic task that fails ends the run, although a real node would continue.
+    @Replaces(TaskFailures.class)
+    @SuppressWarnings("DoNotCallSuggester") // Only rewritten classes call it.
+    public static void report(String name, Throwable failure) throws Throwable {
+        throw failure;
     }
 }

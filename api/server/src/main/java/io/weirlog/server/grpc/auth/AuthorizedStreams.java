@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.auth;
 
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.grpc.AbortableCall;
 import io.weirlog.server.security.AccessProblems;
@@ -11,20 +12,17 @@ import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.LoginRefused;
 import io.weirlog.v1.Problem;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Tracks open streams, and ends one with a reason soon after its login expires or a right that it needs is withdrawn.
 /// Thread-safe.
 final class AuthorizedStreams implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(AuthorizedStreams.class);
     private static final long LOOK_MILLIS = 1_000;
     private static final int LOOKS_PER_OBSERVATION = 10;
 
@@ -54,7 +52,7 @@ final class AuthorizedStreams implements AutoCloseable {
         this.authenticator = authenticator;
         this.authorizer = authorizer;
         this.clock = clock;
-        var _ = timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = Scheduler.every(Duration.ofMillis(LOOK_MILLIS), timer, "stream-access", this::look);
     }
 
     void opened(AbortableCall<?, ?> call, CallAuthorizer callAuthorizer) {
@@ -82,13 +80,9 @@ final class AuthorizedStreams implements AutoCloseable {
 
     private void look() {
         looks++;
-        try {
-            var image = authorizer.image();
-            var now = clock.instant();
-            calls.forEach((call, open) -> lapse(open, image, now).ifPresent(call::end));
-        } catch (RuntimeException e) {
-            LOG.error("could not reauthorize open streams; will retry", e);
-        }
+        var image = authorizer.image();
+        var now = clock.instant();
+        calls.forEach((call, open) -> lapse(open, image, now).ifPresent(call::end));
     }
 
     /// Why the call cannot go on.

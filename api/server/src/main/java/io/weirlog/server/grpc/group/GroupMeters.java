@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.explain.LaggingGroups;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
@@ -114,9 +115,7 @@ public final class GroupMeters implements AutoCloseable {
         this.seconds = new DynamicGauge(
                 "weirlog.group.lag.seconds", "Age of the oldest record that the group has not committed", registry);
         this.members = new DynamicGauge("weirlog.group.members", "Members of the group", registry);
-        var millis = interval.toMillis();
-        this.timer = timers.scheduleWithFixedDelay(
-                () -> executor.execute(this::round), millis, millis, TimeUnit.MILLISECONDS);
+        this.timer = Scheduler.every(interval, timers, "group-meters", () -> executor.execute(this::round));
     }
 
     private void round() {

@@ -4,6 +4,7 @@ import io.weirlog.coordinator.queue.QueueLimits;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.QueueRequest;
 import io.weirlog.coordinator.queue.Settlement;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.queue.QueueKind;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /// state: after any failure the lease ends, and the next mover gets the jobs.
 final class DeadLetterMovers implements QueueKind.Mover {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMovers.class);
+    private static final String TASK = "dead-letters";
     private static final long BUSY_PAUSE_MILLIS = 200;
     private static final QueueRequest TAKE = new QueueRequest.TakeDying(
             500, DeadLetterCopy.BYTES_MAX, QueueLimits.WAIT_MILLIS_MAX, MoverWrites.TIMEOUT_MILLIS);
@@ -40,7 +42,12 @@ final class DeadLetterMovers implements QueueKind.Mover {
 
     @Override
     public void serve(Function<QueueRequest, CompletableFuture<Answer<QueueReply>>> coordinator) {
-        var _ = coordinator.apply(TAKE).thenAcceptAsync(answer -> taken(answer, coordinator), executor);
+        var _ = coordinator
+                .apply(TAKE)
+                .thenAcceptAsync(
+                        answer -> Scheduler.step(TASK, () -> taken(answer, coordinator), () -> serveLater(coordinator))
+                                .run(),
+                        executor);
     }
 
     private void taken(
@@ -55,10 +62,13 @@ final class DeadLetterMovers implements QueueKind.Mover {
                 }
                 serve(coordinator);
             }
-            case Answer.Given<QueueReply> _ ->
-                CompletableFuture.delayedExecutor(BUSY_PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor)
-                        .execute(() -> serve(coordinator));
+            case Answer.Given<QueueReply> _ -> serveLater(coordinator);
         }
+    }
+
+    private void serveLater(Function<QueueRequest, CompletableFuture<Answer<QueueReply>>> coordinator) {
+        CompletableFuture.delayedExecutor(BUSY_PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor)
+                .execute(Scheduler.step(TASK, () -> serve(coordinator), () -> serveLater(coordinator)));
     }
 
     private List<Settlement> copy(List<QueueReply.DyingRange> ranges) {

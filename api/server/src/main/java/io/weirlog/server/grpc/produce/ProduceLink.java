@@ -9,6 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.append.Acks;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.grpc.produce.InFlightAppends.Entry;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.relay.Relay;
@@ -219,13 +220,14 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         onError(Status.UNAVAILABLE.withDescription("it has ended the stream").asRuntimeException());
     }
 
-    /// Called with the monitor held, whenever something is under way.
-    private void lookLater() {
+    /// Schedules one check of the timeouts while appends are in flight.
+    private synchronized void lookLater() {
         if (looking || inFlight.isEmpty()) {
             return;
         }
         try {
-            var _ = dependencies.relay().timers().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            var step = Scheduler.step("relay-timeouts", this::look, this::lookLater);
+            var _ = dependencies.relay().timers().schedule(step, LOOK_MILLIS, TimeUnit.MILLISECONDS);
             looking = true;
         } catch (RejectedExecutionException e) {
             // The node is stopping, and the call ends with its connection.
