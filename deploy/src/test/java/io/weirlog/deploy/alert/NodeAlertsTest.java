@@ -72,8 +72,10 @@ class NodeAlertsTest implements Watched {
 
     @Fires("WeirlogNodeRestarts")
     void itIsKilledAgainAndAgain() throws Exception {
+        // A slow machine cannot start a node three times within the shortened window.
+        cluster.watchInRealTime(folder.resolve("real-time"));
         var alerts = Set.of("WeirlogNodeRestarts");
-        for (var times = 0; times < TRIES && !prometheus().tells(alerts, Duration.ofSeconds(2)); times++) {
+        for (var times = 0; times < TRIES && !prometheus().tells(alerts, Duration.ofSeconds(6)); times++) {
             cluster.kill(NODE);
             cluster.heal();
         }

@@ -27,7 +27,7 @@ final class WatchedCluster implements AutoCloseable {
     private final Set<Integer> down = new TreeSet<>();
     private final Set<Integer> paused = new TreeSet<>();
     private final ServerProcesses servers;
-    private final Prometheus prometheus;
+    private Prometheus prometheus;
 
     /// Starts them, in `folder`.
     WatchedCluster(Path folder, int count, String... settings) throws Exception {
@@ -42,6 +42,13 @@ final class WatchedCluster implements AutoCloseable {
         servers = new ServerProcesses(folder, count, this::host, id -> prefixes.getOrDefault(id, prefix), all);
         prometheus = Prometheus.watch(folder.resolve("prometheus"), targets());
         servers.startAll();
+    }
+
+    /// Replaces the Prometheus by one with the shipped time windows, which keeps its files in `folder`.
+    void watchInRealTime(Path folder) throws Exception {
+        prometheus.close();
+        prometheus = Prometheus.watchInRealTime(folder, targets());
+        prometheus.awaitNothingWrong(count());
     }
 
     private String host(int id) {
