@@ -90,7 +90,7 @@ public final class BalanceBench {
     /// Sizes are log-normal, between topics and within each. Traffic follows the size, by a retention that differs.
     private static ClusterLoad cluster(Case one) {
         var random = new Random(1);
-        var disks = List.of(new Survey.Disk("/data", 64L << 40, 48L << 40, false, false));
+        var disks = List.of(new Survey.Disk("/data", 64L << 40, 48L << 40, false, false, false));
         var brokers = IntStream.range(0, BROKERS)
                 .mapToObj(id -> new ClusterLoad.Broker(
                         new BrokerId(id),

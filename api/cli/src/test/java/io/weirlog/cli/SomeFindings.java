@@ -10,6 +10,7 @@ import io.weirlog.metadata.access.HostPattern;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.balance.Obstacle;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.explain.AccessFinding;
@@ -17,6 +18,7 @@ import io.weirlog.server.explain.ArchiveFinding;
 import io.weirlog.server.explain.ClusterFinding;
 import io.weirlog.server.explain.Finding;
 import io.weirlog.server.explain.GroupFinding;
+import io.weirlog.server.explain.HealFinding;
 import io.weirlog.server.explain.PartitionFinding;
 import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.explain.PartitionName;
@@ -69,6 +71,11 @@ final class SomeFindings {
                 new ArchiveFinding.StoreFails(BROKER, "the bucket does not exist", Optional.empty()),
                 new ArchiveFinding.Behind(topic, 1, Duration.ofHours(1), ""),
                 new ArchiveFinding.CheckpointOverdue(BROKER, Duration.ofHours(1)),
+                new HealFinding(BROKER, Obstacle.TOO_FEW_RACKS, List.of(new PartitionName("orders", 0))),
+                new HealFinding(BROKER, Obstacle.NO_SPACE, List.of(new PartitionName("orders", 0))),
+                new HealFinding(BROKER, Obstacle.NO_SOURCE, List.of(new PartitionName("orders", 0))),
+                new HealFinding(BROKER, Obstacle.ADDED_REPLICA_AWAY, List.of(new PartitionName("orders", 0))),
+                new HealFinding(BROKER, Obstacle.HALF_FENCED, List.of(new PartitionName("orders", 0))),
                 new SetupFinding.Underused(BROKER, 0, 9, true),
                 new SetupFinding.Underused(BROKER, 0, 9, false),
                 new SetupFinding.ListenerMissing(BROKER, "kafka.port", List.of(BROKER)),

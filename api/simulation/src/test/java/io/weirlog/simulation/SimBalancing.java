@@ -17,21 +17,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/// An operator starts, pauses and cancels rebalances, or switches `balance.auto` on. After the faults the rebalance
-/// must
-/// end, with all replication factors kept and a removed broker empty.
+/// An operator starts, pauses and cancels rebalances, or switches `balance.auto` on, also beside a paused rebalance.
+/// After the faults the rebalance must end, with all replication factors kept and a removed broker empty.
 final class SimBalancing implements Activity {
     private final ClusterSim cluster;
     private final Random random;
     private final SimCaller operator;
     private final boolean automatic;
+    /// Whether a rebalance stays paused during the faults, so that only healing moves replicas.
+    private final boolean staysPaused;
+
     private final Map<TopicId, Integer> factors = new HashMap<>();
 
     SimBalancing(ClusterSim cluster) {
         this.cluster = cluster;
         this.random = cluster.world.random("balancing");
         this.operator = new SimCaller(cluster, random);
-        this.automatic = random.nextInt(cluster.plan.isLong() ? 2 : 5) == 0;
+        this.automatic = random.nextInt(4) < (cluster.plan.isLong() ? 3 : 1);
+        this.staysPaused = automatic && random.nextBoolean();
     }
 
     @Override
@@ -61,9 +64,9 @@ final class SimBalancing implements Activity {
         var active = active();
         if (active.isPresent()) {
             steer(active.get());
-        } else if (!automatic && !cluster.isCalm()) {
+        } else if ((!automatic || staysPaused) && !cluster.isCalm()) {
             var request = StartRebalanceRequest.newBuilder();
-            if (random.nextInt(4) > 0) {
+            if (!automatic && random.nextInt(4) > 0) {
                 request.addRemovedBrokerIds(leaving.number());
             }
             operator.call(BalanceServiceGrpc.getStartRebalanceMethod(), request.build());
@@ -75,7 +78,11 @@ final class SimBalancing implements Activity {
             cluster.world.tookEffect(Operation.BALANCING);
             cluster.world.count(automatic ? "balance.auto moves" : "a requested rebalance moves");
         }
-        if (rebalance.state() == RebalanceImage.State.PAUSED) {
+        if (staysPaused && !cluster.isCalm()) {
+            if (rebalance.state() == RebalanceImage.State.RUNNING) {
+                alter(RebalanceAction.REBALANCE_ACTION_PAUSE);
+            }
+        } else if (rebalance.state() == RebalanceImage.State.PAUSED) {
             alter(RebalanceAction.REBALANCE_ACTION_RESUME);
         } else if (!cluster.isCalm() && random.nextInt(12) == 0) {
             alter(

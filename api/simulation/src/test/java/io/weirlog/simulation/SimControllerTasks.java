@@ -6,6 +6,8 @@ import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
@@ -42,7 +44,7 @@ final class SimControllerTasks extends SimHost {
         var brokers = new BalanceCalls(identity, new BrokerFanOut(identity, connections, this::spawn));
         var _ = config.follow(feed);
         var _ = new InternalTopicMaintenance(role, this::submit, feed, TOPIC_CHECK_INTERVAL);
-        var _ = new Rebalancer(role, this::submit, feed, brokers, config);
+        var _ = new Rebalancer(role, this::submitBalancing, feed, brokers, config);
     }
 
     boolean hasMaintenance() {
@@ -52,16 +54,41 @@ final class SimControllerTasks extends SimHost {
                         .isPresent());
     }
 
+    /// The rebalancer proposes reassignments only to replace offline replicas.
+    private CompletableFuture<Submission> submitBalancing(byte[] command) {
+        if (decode(command) instanceof MetadataCommand.AlterReassignments healing) {
+            cluster.world.tookEffect(Operation.BALANCING);
+            cluster.world.count(healing.onlySettled() ? "healing replaces replicas" : "healing redirects moves");
+            for (var move : healing.moves()) {
+                var partition = feed.image().partition(move.partition()).orElseThrow();
+                var former = partition.reassignment().map(Reassignment::target).orElse(partition.replicas());
+                var target = move.target().orElseThrow();
+                ClusterOracle.check(
+                        partition.leader().isPresent()
+                                && target.size() == former.size()
+                                && former.stream()
+                                        .filter(partition.inSyncReplicas()::contains)
+                                        .allMatch(target::contains),
+                        "balance: healing moves %s to %s",
+                        partition,
+                        target);
+            }
+        }
+        return submit(command);
+    }
+
     private CompletableFuture<Submission> submit(byte[] command) {
         var answer = new CompletableFuture<Submission>();
+        cluster.metadata.propose(decode(command), outcome -> spawn(() -> answer.complete(submission(outcome))));
+        return answer;
+    }
+
+    private static MetadataCommand decode(byte[] command) {
         try {
-            cluster.metadata.propose(
-                    CommandCodec.decode(ByteBuffer.wrap(command)),
-                    outcome -> spawn(() -> answer.complete(submission(outcome))));
+            return CommandCodec.decode(ByteBuffer.wrap(command));
         } catch (MalformedRecordException e) {
             throw new ClusterOracle.Violation("the controller cannot read its own command: " + e);
         }
-        return answer;
     }
 
     private static Submission submission(SimMetadata.Outcome outcome) {

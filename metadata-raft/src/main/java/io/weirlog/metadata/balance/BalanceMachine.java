@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The active controller's part in rebalancing: it starts the rebalances of `balance.auto`, and carries out the active
-/// one. Each term has a new machine, which needs nothing from its predecessor but the metadata.
+/// one. The [Healer] works beside it. Each term has a new machine, which needs only the metadata.
 ///
 /// In each round the caller surveys the brokers as [#needsSurvey] and [#needsDetails] say, calls [#step] with the same
 /// image, and carries out the effects in their order. Any effect may be lost.
@@ -36,6 +36,8 @@ public final class BalanceMachine {
 
         record Propose(RebalanceRequest request) implements Effect {}
 
+        record Heal(Replacements replacements) implements Effect {}
+
         /// `balance.auto` has a reason to act, but no plan.
         record Warn(String message) implements Effect {}
     }
@@ -49,24 +51,35 @@ public final class BalanceMachine {
     /// The brokers in service that did not answer the last survey. Not every round has one.
     private List<BrokerId> silent = List.of();
 
+    private final Healer healer = new Healer();
+    /// The dead brokers that have had their attempt at a rebalance.
+    private List<BrokerId> attempted = List.of();
+    /// The brokers that the active automatic rebalance empties.
+    private final Durations<BrokerId> emptying = new Durations<>();
+
+    private long overruledUntilMillis = Long.MIN_VALUE;
     private @Nullable RebalanceRun run;
     private boolean triggered;
     private long nextWatchMillis = Long.MIN_VALUE;
     private long endedId;
 
     public boolean needsSurvey(MetadataImage image, BalanceSettings settings, long nowMillis) {
-        return active(image).isPresent()
-                || (settings.auto() && image.state().has(Feature.REBALANCING) && nowMillis >= nextWatchMillis);
+        return active(image).isPresent() || healer.isSurveying() || isWatchDue(image, settings, nowMillis);
+    }
+
+    private boolean isWatchDue(MetadataImage image, BalanceSettings settings, long nowMillis) {
+        return settings.auto() && image.state().has(Feature.REBALANCING) && nowMillis >= nextWatchMillis;
     }
 
     /// Whether the survey must list this broker's replicas and their traffic.
     public boolean needsDetails(MetadataImage image, BrokerId broker) {
         var current = run;
-        return active(image)
-                .map(rebalance -> current == null
-                        || current.id != rebalance.id()
-                        || current.needsDetails(broker, rebalance.state()))
-                .orElse(triggered);
+        return healer.isSurveying()
+                || active(image)
+                        .map(rebalance -> current == null
+                                || current.id != rebalance.id()
+                                || current.needsDetails(broker, rebalance.state()))
+                        .orElse(triggered);
     }
 
     public List<Effect> step(Input now) {
@@ -78,6 +91,9 @@ public final class BalanceMachine {
             placements.addAll(run.disks.cancels());
             run = null;
         }
+        followRebalance(now);
+        boolean starting = healer.isSurveying() && now.settings().auto() && heal(now, effects, placements);
+        healer.schedule(now);
         if (active.isPresent()) {
             if (run == null) {
                 run = new RebalanceRun(active.get(), now.millis());
@@ -86,7 +102,7 @@ public final class BalanceMachine {
             if (!next.equals(active.get())) {
                 effects.add(new Effect.Propose(new RebalanceRequest.Advance(next)));
             }
-        } else {
+        } else if (!starting) {
             watch(now, missing, effects);
         }
         if (!placements.isEmpty()) {
@@ -127,15 +143,63 @@ public final class BalanceMachine {
                 .toList();
     }
 
-    private void watch(Input now, List<BrokerId> missing, List<Effect> effects) {
-        var settings = now.settings();
-        var last = now.image().state().rebalance();
+    private void followRebalance(Input now) {
+        var last = now.image().state().rebalance().filter(rebalance -> !rebalance.isActive());
         if (last.isPresent() && last.get().id() != endedId) {
             endedId = last.get().id();
-            boolean overruled = last.get().state() == RebalanceImage.State.CANCELLED && settings.auto();
-            nextWatchMillis = now.millis() + (overruled ? AFTER_CANCEL_MILLIS : settings.patienceMillis());
+            boolean overruled = last.get().state() == RebalanceImage.State.CANCELLED
+                    && now.settings().auto();
+            nextWatchMillis = now.millis()
+                    + (overruled ? AFTER_CANCEL_MILLIS : now.settings().patienceMillis());
+            overruledUntilMillis = overruled ? nextWatchMillis : Long.MIN_VALUE;
         }
-        if (!needsSurvey(now.image(), settings, now.millis())) {
+        emptying.update(active(now.image()).isPresent() ? removedAutomatically(now) : List.of(), now.millis());
+        attempted =
+                attempted.stream().filter(fenced.since(now.millis())::contains).toList();
+    }
+
+    private static List<BrokerId> removedAutomatically(Input now) {
+        return now.image()
+                .state()
+                .rebalance()
+                .map(RebalanceImage::goal)
+                .filter(RebalanceImage.Goal::isAutomatic)
+                .map(RebalanceImage.Goal::removed)
+                .orElseGet(List::of);
+    }
+
+    /// A rebalance empties a dead broker if nothing is in its way, because it shows its progress, adapts its pace and
+    /// can be cancelled. It has one more timeout to itself. The healer does all the rest.
+    ///
+    /// @return whether a rebalance was proposed
+    private boolean heal(Input now, List<Effect> effects, List<Placement> placements) {
+        long timeoutAgoMillis = now.millis() - now.settings().deadBrokerMillis();
+        boolean free = active(now.image()).isEmpty() && now.millis() >= overruledUntilMillis;
+        var reserved = new ArrayList<>(free ? List.<BrokerId>of() : removedAutomatically(now));
+        reserved.removeAll(emptying.since(timeoutAgoMillis));
+        var dead = fenced.since(timeoutAgoMillis).stream()
+                .filter(broker -> now.image().state().replicaCount(broker) > 0)
+                .toList();
+        var overdue = healer.overdue(now, dead).stream()
+                .filter(replica -> !reserved.contains(replica.broker()))
+                .toList();
+        var plan =
+                HealPlan.of(now.image(), now.survey(), overdue, now.settings().diskPercent());
+        if (free && !plan.moves().isEmpty() && plan.blocked().isEmpty() && !attempted.containsAll(dead)) {
+            attempted = dead;
+            var trigger = new Trigger("broker " + dead.getFirst() + " is dead", dead, whole -> relieves(whole, dead));
+            if (attempt(now, trigger) instanceof Effect.Propose start) {
+                effects.add(start);
+                return true;
+            }
+        }
+        healer.start(now, plan, effects, placements);
+        return false;
+    }
+
+    private void watch(Input now, List<BrokerId> missing, List<Effect> effects) {
+        var settings = now.settings();
+        if (!isWatchDue(now.image(), settings, now.millis())) {
             return;
         }
         var triggers = missing.isEmpty() ? triggers(now) : List.<Trigger>of();
@@ -150,19 +214,11 @@ public final class BalanceMachine {
     }
 
     private List<Trigger> triggers(Input now) {
-        var gone = brokers(now, broker -> broker.fenced() && now.image().state().replicaCount(broker.id()) > 0);
-        // With half of the brokers gone, copies would overload the rest.
-        if (gone.size() >= present.since(now.millis()).size()) {
+        if (HealPlanner.isHalfFenced(now.image())) {
             return List.of();
         }
         var settings = now.settings();
         var triggers = new ArrayList<Trigger>();
-        var dead = fenced.since(now.millis() - settings.deadBrokerMillis()).stream()
-                .filter(gone::contains)
-                .toList();
-        if (!dead.isEmpty()) {
-            triggers.add(new Trigger("broker " + dead.getFirst() + " is dead", dead, plan -> relieves(plan, dead)));
-        }
         var full = brokers(
                 now,
                 broker -> now.survey().disks(broker.id()).stream()
@@ -190,24 +246,26 @@ public final class BalanceMachine {
 
     private static void startFirst(Input now, List<Trigger> triggers, List<Effect> effects) {
         for (var trigger : triggers) {
-            var load = ClusterLoad.of(
-                    now.image(), now.survey(), trigger.removed(), now.settings().diskPercent());
-            switch (BalancePlanner.plan(load)) {
-                case BalancePlan.Refused(var message) ->
-                    effects.add(new Effect.Warn(trigger.reason() + "; " + message));
-                case BalancePlan.Planned plan
-                when !trigger.helps().test(plan) ->
-                    effects.add(new Effect.Warn(trigger.reason() + "; no move would help"));
-                case BalancePlan.Planned _ -> {
-                    var goal = new RebalanceImage.Goal(
-                            trigger.removed(),
-                            trigger.reason(),
-                            now.wallMillis(),
-                            now.survey().highest(Survey.Report::usualMicros));
-                    effects.add(new Effect.Propose(new RebalanceRequest.Start(goal)));
-                    return;
-                }
+            effects.add(attempt(now, trigger));
+            if (effects.getLast() instanceof Effect.Propose) {
+                return;
             }
         }
+    }
+
+    private static Effect attempt(Input now, Trigger trigger) {
+        var load = ClusterLoad.of(
+                now.image(), now.survey(), trigger.removed(), now.settings().diskPercent());
+        return switch (BalancePlanner.plan(load)) {
+            case BalancePlan.Refused(var message) -> new Effect.Warn(trigger.reason() + "; " + message);
+            case BalancePlan.Planned plan
+            when !trigger.helps().test(plan) -> new Effect.Warn(trigger.reason() + "; no move would help");
+            case BalancePlan.Planned _ ->
+                new Effect.Propose(new RebalanceRequest.Start(new RebalanceImage.Goal(
+                        trigger.removed(),
+                        trigger.reason(),
+                        now.wallMillis(),
+                        now.survey().highest(Survey.Report::usualMicros))));
+        };
     }
 }

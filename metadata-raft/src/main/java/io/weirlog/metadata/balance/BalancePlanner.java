@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /// Plans a rebalance: a pure function.
@@ -33,17 +32,12 @@ public final class BalancePlanner {
 
     private final ClusterLoad load;
     private final Layout layout;
-    private final double replicaBytesMean;
+    private final Destinations destinations;
 
     private BalancePlanner(ClusterLoad load) {
         this.load = load;
         this.layout = new Layout(load);
-        this.replicaBytesMean = Math.max(
-                1,
-                layout.replicas()
-                        .mapToLong(replica -> replica.sizeBytes)
-                        .average()
-                        .orElse(0));
+        this.destinations = new Destinations(layout);
     }
 
     public static BalancePlan plan(ClusterLoad load) {
@@ -61,7 +55,7 @@ public final class BalancePlanner {
 
     private Optional<String> emptyLeavingBrokers() {
         for (var replica : largestFirst(node -> node.broker.role() == ClusterLoad.Role.LEAVING)) {
-            var broker = destination(replica);
+            var broker = destinations.best(replica, _ -> true);
             if (broker.isEmpty()) {
                 return Optional.of(refusal(replica));
             }
@@ -72,12 +66,12 @@ public final class BalancePlanner {
 
     private String refusal(Replica replica) {
         var partition = replica.placed.partition;
-        var vacant = layout.openBrokers().stream().filter(replica::isVacant).toList();
-        if (vacant.isEmpty()) {
+        var shortage = destinations.shortage(replica, _ -> true);
+        if (shortage == Obstacle.TOO_FEW_BROKERS) {
             return "too few brokers: %s needs %d, and no other broker is in service and without a cordon"
                     .formatted(partition.name(), partition.replicas().size());
         }
-        if (vacant.stream().noneMatch(broker -> keepsRacks(replica, broker))) {
+        if (shortage == Obstacle.TOO_FEW_RACKS) {
             return "too few racks: %s would be in fewer racks than now. To accept that, use: weirlog broker evacuate %s"
                     .formatted(partition.name(), layout.nodes[replica.broker()].broker.id());
         }
@@ -104,7 +98,7 @@ public final class BalancePlanner {
     private void shed(Replica replica, long excessBytesMin) {
         var node = layout.nodes[replica.broker()];
         if (!node.open && replica.sizeBytes > 0 && -node.roomBytes >= excessBytesMin) {
-            destination(replica).ifPresent(broker -> {
+            destinations.best(replica, _ -> true).ifPresent(broker -> {
                 replica.go(broker);
                 node.roomBytes += replica.sizeBytes;
             });
@@ -118,34 +112,6 @@ public final class BalancePlanner {
                 .toList();
     }
 
-    /// Returns the least loaded broker in the racks that have least of the partition. A large replica looks mostly at
-    /// bytes, a small one at counts.
-    private OptionalInt destination(Replica replica) {
-        var best = OptionalInt.empty();
-        int bestInRack = Integer.MAX_VALUE;
-        double bestLoad = 0;
-        for (int broker = 0; broker < layout.nodes.length; broker++) {
-            if (replica.isVacant(broker) && keepsRacks(replica, broker) && replica.fits(broker)) {
-                var node = layout.nodes[broker];
-                int inRack = replica.inRackOf(broker);
-                double loaded =
-                        node.replicas + (replica.sizeBytes / replicaBytesMean) * (node.sizeBytes / replicaBytesMean);
-                if (inRack < bestInRack || (inRack == bestInRack && loaded < bestLoad)) {
-                    best = OptionalInt.of(broker);
-                    bestInRack = inRack;
-                    bestLoad = loaded;
-                }
-            }
-        }
-        return best;
-    }
-
-    private boolean keepsRacks(Replica replica, int broker) {
-        return replica.inRackOf(broker) == 0
-                || replica.inRackOf(replica.broker()) > 0
-                || layout.hasGainedRack(replica.placed);
-    }
-
     private void levelReplicas() {
         var open = layout.openBrokers();
         // A rack's number is the index of its first broker.
@@ -155,7 +121,8 @@ public final class BalancePlanner {
                 .toList();
         boolean anyMayChangeRack = layout.replicas()
                 .anyMatch(replica -> racks.stream()
-                        .anyMatch(rack -> rack != layout.nodes[replica.broker()].rack && keepsRacks(replica, rack)));
+                        .anyMatch(rack ->
+                                rack != layout.nodes[replica.broker()].rack && destinations.keepsRacks(replica, rack)));
         var leveler = new Leveler(
                 OF_REPLICAS, open, (from, to) -> anyMayChangeRack || layout.nodes[from].rack == layout.nodes[to].rack);
         layout.replicas().forEach(replica -> leveler.add(replica.broker(), replica));

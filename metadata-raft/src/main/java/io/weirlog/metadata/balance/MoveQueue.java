@@ -113,7 +113,7 @@ final class MoveQueue {
         return sums;
     }
 
-    private static Stream<BrokerId> workers(MetadataImage image, Move move) {
+    static Stream<BrokerId> workers(MetadataImage image, Move move) {
         return Stream.concat(move.adding().stream(), Stream.of(sender(image, move)));
     }
 
@@ -129,7 +129,7 @@ final class MoveQueue {
                 .anyMatch(disk -> disk.isOpen() && disk.roomBytes(now.settings().diskPercent()) >= bytes);
     }
 
-    private static Optional<BalanceMachine.Placement> place(
+    static Optional<BalanceMachine.Placement> place(
             BalanceMachine.Input now, Move move, BrokerId broker, Map<Survey.Disk, Long> placed) {
         var disks =
                 now.survey().disks(broker).stream().filter(Survey.Disk::isOpen).toList();

@@ -10,7 +10,7 @@ final class Pace {
     static final long STEP_MILLIS = 5_000;
 
     private static final int HALVINGS_MAX = 4;
-    private static final int MOVES_PER_BROKER_MAX = 16;
+    static final int MOVES_PER_BROKER_MAX = 16;
     /// The baseline of a cluster that was idle at the start.
     private static final long IDLE_MICROS = 20_000;
     /// The percentile of a healthy broker varies by this much.

@@ -27,7 +27,8 @@ public record Survey(Map<BrokerId, Report> reports) {
     /// A data directory.
     ///
     /// @param freeBytes without `disk.reserve`
-    public record Disk(String path, long totalBytes, long freeBytes, boolean cordoned, boolean failed) {
+    /// @param late whether it hangs, or has missed a deadline lately
+    public record Disk(String path, long totalBytes, long freeBytes, boolean cordoned, boolean failed, boolean late) {
         /// A disk gives replicas away once it is so much fuller than plans may make it.
         private static final int OVERFULL_PERCENT = 5;
 
@@ -72,6 +73,14 @@ public record Survey(Map<BrokerId, Report> reports) {
 
     Optional<Replica> replica(BrokerId broker, TopicPartition partition) {
         return of(broker).map(report -> report.replicas().get(partition));
+    }
+
+    /// Whether the broker has the replica's log open, on a disk that responds. The survey must have details.
+    boolean isOnline(BrokerId broker, TopicPartition partition) {
+        return replica(broker, partition)
+                .filter(replica -> disks(broker).stream()
+                        .noneMatch(disk -> disk.path().equals(replica.disk()) && (disk.failed() || disk.late())))
+                .isPresent();
     }
 
     /// Returns the highest value of any broker.

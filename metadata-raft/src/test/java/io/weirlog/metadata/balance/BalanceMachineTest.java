@@ -202,7 +202,9 @@ class BalanceMachineTest {
         cluster.run(ModelCluster.DEAD_SECONDS);
         assertEquals(List.of(), cluster.warnings);
         cluster.run(ModelCluster.DEAD_SECONDS);
-        assertTrue(cluster.warnings.getFirst().startsWith("broker 3 is dead; too few brokers"));
+        assertEquals(
+                List.of("offline replicas cannot be replaced [TOO_FEW_BROKERS]; see: weirlog explain cluster"),
+                cluster.warnings);
         cluster.apply(Commands.register(4));
         assertEquals(State.DONE, cluster.finish().state());
         assertEquals(List.of(30, 30, 0, 30), cluster.replicas());

@@ -263,11 +263,11 @@ class BalancePlannerTest {
     }
 
     private static Survey.Disk disk(String path, int totalGib, int freeGib, boolean cordoned) {
-        return new Survey.Disk(path, totalGib * GIB, freeGib * GIB, cordoned, false);
+        return new Survey.Disk(path, totalGib * GIB, freeGib * GIB, cordoned, false, false);
     }
 
     private static Broker broker(int id, String rack, Role role, long freeBytes) {
-        var disks = List.of(new Survey.Disk("a", ROOMY, freeBytes, false, false));
+        var disks = List.of(new Survey.Disk("a", ROOMY, freeBytes, false, false, false));
         return new Broker(new BrokerId(id), Optional.of(rack).filter(name -> !name.isEmpty()), role, disks, Map.of());
     }
 

@@ -15,20 +15,25 @@ import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RebalanceRequest;
+import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.RebalanceImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -45,6 +50,15 @@ final class ModelCluster {
 
     /// The brokers that answer no survey.
     final List<Integer> silent = new ArrayList<>();
+
+    /// The replicas whose logs are closed, as on a full or failed disk.
+    final Set<ReplicaId> closed = new HashSet<>();
+    /// The replicas that are online, but never catch up.
+    final Set<ReplicaId> lagging = new HashSet<>();
+    /// The brokers whose disk hangs.
+    final Set<Integer> late = new HashSet<>();
+
+    final List<ReplicaMove> healed = new ArrayList<>();
 
     long roundMillis = 1_000;
     boolean auto;
@@ -63,7 +77,7 @@ final class ModelCluster {
         random = new Random(seed);
         IntStream.rangeClosed(1, filled).forEach(id -> apply(Commands.register(id)));
         apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), Feature.REBALANCING.since()));
-        apply(Commands.create("t", PARTITIONS, 3));
+        apply(Commands.create("t", PARTITIONS, 3, Map.of("min.insync.replicas", "2")));
         IntStream.rangeClosed(filled + 1, filled + empty).forEach(id -> apply(Commands.register(id)));
     }
 
@@ -119,16 +133,55 @@ final class ModelCluster {
         for (int round = 0; round < rounds; round++) {
             nowMillis += roundMillis;
             partitions().forEach(this::catchUp);
-            var survey = machine.needsSurvey(image(), settings, nowMillis) ? survey() : Survey.NONE;
+            var survey = machine.needsSurvey(image(), settings, nowMillis)
+                    ? survey(id -> machine.needsDetails(image(), id))
+                    : Survey.NONE;
             for (var effect : machine.step(new BalanceMachine.Input(image(), survey, settings, nowMillis, 0))) {
                 if (effect instanceof BalanceMachine.Effect.Propose(var request)
                         && random.nextInt(100) >= lossPercent) {
                     assertInstanceOf(MetadataReply.Done.class, request(request));
+                } else if (effect instanceof BalanceMachine.Effect.Heal(var replacements)
+                        && random.nextInt(100) >= lossPercent) {
+                    replacements.command(image(), Commands.request()).ifPresent(this::heal);
                 } else if (effect instanceof BalanceMachine.Effect.Warn(var message)) {
                     warnings.add(message);
                 }
             }
         }
+    }
+
+    /// The metadata must accept each replacement, and drop no complete replica before three others are in sync.
+    private void heal(MetadataCommand.AlterReassignments command) {
+        var before = image();
+        applyKeepingInSync(command);
+        healed.addAll(command.moves());
+        for (var move : command.moves()) {
+            var old = before.partition(move.partition()).orElseThrow();
+            var now = image().partition(move.partition()).orElseThrow();
+            assertEquals(
+                    move.target().orElseThrow(),
+                    now.reassignment().map(Reassignment::target).orElse(now.replicas()));
+            assertTrue(old.leader().isPresent());
+            assertTrue(
+                    now.inSyncReplicas().size() >= 3
+                            || (now.replicas().containsAll(old.inSyncReplicas())
+                                    && now.replicas().containsAll(old.eligibleLeaderReplicas())),
+                    () -> old + " became " + now);
+        }
+    }
+
+    /// Takes the broker's replicas out of the in-sync sets, while the broker stays in service.
+    List<ReplicaId> dropOut(int id) {
+        setAlive(id, false);
+        setAlive(id, true);
+        return ReplicaId.outOfSync(image())
+                .filter(replica -> replica.broker().value() == id)
+                .toList();
+    }
+
+    HealPlan healPlan() {
+        return HealPlan.of(
+                image(), survey(_ -> true), ReplicaId.outOfSync(image()).toList(), 80);
     }
 
     RebalanceImage finish() {
@@ -142,7 +195,8 @@ final class ModelCluster {
     private void catchUp(PartitionImage partition) {
         var live = partition.replicas().stream()
                 .filter(id -> !broker(id).fenced())
-                .filter(id -> partition.inSyncReplicas().contains(id) || random.nextInt(100) < copyPercent)
+                .filter(id -> partition.inSyncReplicas().contains(id)
+                        || (copies(new ReplicaId(id(partition), id)) && random.nextInt(100) < copyPercent))
                 .map(id -> new IsrChange.Member(id, broker(id).epoch()))
                 .toList();
         if (partition.leader().isPresent()
@@ -154,20 +208,36 @@ final class ModelCluster {
         }
     }
 
-    private Survey survey() {
+    private boolean copies(ReplicaId replica) {
+        return !closed.contains(replica) && !lagging.contains(replica);
+    }
+
+    private Survey survey(Predicate<BrokerId> detailed) {
         var reports = new HashMap<BrokerId, Survey.Report>();
         for (var broker : image().brokers()) {
             var replicas = partitions().stream()
-                    .filter(partition -> partition.inSyncReplicas().contains(broker.id()))
-                    .collect(Collectors.toMap(this::id, _ -> new Survey.Replica(REPLICA_BYTES, "a")));
+                    .filter(partition -> partition.replicas().contains(broker.id()))
+                    .filter(partition -> !closed.contains(new ReplicaId(id(partition), broker.id())))
+                    .collect(Collectors.toMap(
+                            this::id,
+                            partition -> new Survey.Replica(
+                                    partition.inSyncReplicas().contains(broker.id()) ? REPLICA_BYTES : 0, "a")));
+            long used = replicas.values().stream()
+                    .mapToLong(Survey.Replica::sizeBytes)
+                    .sum();
             long total = capacities.getOrDefault(broker.id().value(), 1_000) * REPLICA_BYTES;
             if (!broker.fenced() && !silent.contains(broker.id().value())) {
                 reports.put(
                         broker.id(),
                         new Survey.Report(
                                 List.of(new Survey.Disk(
-                                        "a", total, total - replicas.size() * REPLICA_BYTES, false, false)),
-                                machine.needsDetails(image(), broker.id()) ? replicas : Map.of(),
+                                        "a",
+                                        total,
+                                        total - used,
+                                        false,
+                                        false,
+                                        late.contains(broker.id().value()))),
+                                detailed.test(broker.id()) ? replicas : Map.of(),
                                 replicas.keySet().stream().collect(Collectors.toMap(id -> id, _ -> trafficPerReplica)),
                                 latencyMicros,
                                 latencyMicros,
@@ -207,11 +277,11 @@ final class ModelCluster {
                 .toList();
     }
 
-    private List<PartitionImage> partitions() {
+    List<PartitionImage> partitions() {
         return image().topic("t").orElseThrow().partitions();
     }
 
-    private TopicPartition id(PartitionImage partition) {
+    TopicPartition id(PartitionImage partition) {
         return new TopicPartition(image().topic("t").orElseThrow().id(), partition.partition());
     }
 

@@ -55,7 +55,12 @@ public final class BalanceCalls {
         var replicas = new HashMap<TopicPartition, Survey.Replica>();
         for (var disk : load.getDisksList()) {
             disks.add(new Survey.Disk(
-                    disk.getPath(), disk.getTotalBytes(), disk.getFreeBytes(), disk.getCordoned(), disk.getFailed()));
+                    disk.getPath(),
+                    disk.getTotalBytes(),
+                    disk.getFreeBytes(),
+                    disk.getCordoned(),
+                    disk.getFailed(),
+                    disk.getLate()));
             for (var replica : disk.getReplicasList()) {
                 Uuids.partition(replica.getTopicId(), replica.getPartition())
                         .ifPresent(id -> replicas.put(id, new Survey.Replica(replica.getSizeBytes(), disk.getPath())));

@@ -10,7 +10,6 @@ import io.weirlog.metadata.balance.BalanceSettings;
 import io.weirlog.metadata.balance.Survey;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RebalanceRequest;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.scheduler.Scheduler;
@@ -68,13 +67,17 @@ public final class Rebalancer implements AutoCloseable {
         }
     }
 
-    private void round() {
-        var image = feed.image();
-        long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        var settings = new BalanceSettings(
+    static BalanceSettings settings(LiveConfig config) {
+        return new BalanceSettings(
                 config.get(ConfigKeys.BALANCE_AUTO),
                 config.get(ConfigKeys.BALANCE_DEAD_BROKER_TIMEOUT).toMillis(),
                 config.get(ConfigKeys.BALANCE_DISK_PERCENT));
+    }
+
+    private void round() {
+        var image = feed.image();
+        long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        var settings = settings(config);
         image.state().rebalance().ifPresent(this::log);
         var survey = machine.needsSurvey(image, settings, nowMillis)
                 ? brokers.survey(image, broker -> machine.needsDetails(image, broker))
@@ -92,15 +95,25 @@ public final class Rebalancer implements AutoCloseable {
                                     why);
                         }
                     });
-                case Effect.Propose(var request) -> propose(request);
+                case Effect.Propose(var request) -> propose(new MetadataCommand.AlterRebalance(newId(), request));
+                case Effect.Heal(var replacements) ->
+                    replacements.command(feed.image(), newId()).ifPresent(command -> {
+                        LOG.info(
+                                "balance.auto replaces offline replicas of {} partitions",
+                                command.moves().size());
+                        propose(command);
+                    });
                 case Effect.Warn(var message) -> LOG.warn("balance.auto cannot act: {}", message);
             }
         }
     }
 
+    private static RequestId newId() {
+        return new RequestId(UUID.randomUUID());
+    }
+
     /// The next round reads the outcome from the metadata.
-    private void propose(RebalanceRequest request) {
-        var command = new MetadataCommand.AlterRebalance(new RequestId(UUID.randomUUID()), request);
+    private void propose(MetadataCommand command) {
         var outcome = quorum.submit(CommandCodec.encode(command))
                 .copy()
                 .completeOnTimeout(new Submission.Unknown("no answer"), ANSWER_SECONDS_MAX, TimeUnit.SECONDS)

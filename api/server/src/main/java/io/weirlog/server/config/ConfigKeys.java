@@ -509,16 +509,18 @@ public final class ConfigKeys {
     public static final ConfigKey<Long> LOG_DIRS_THROTTLED_RATE = kafkaThrottle(
             "replica.alter.log.dirs.io.max.bytes.per.second",
             "Replaces reassignment.bytes.per.second for moves between the disks of a broker, while it is set.");
-    public static final ConfigKey<Boolean> BALANCE_AUTO = clusterWide(key(
-            "balance.auto",
-            ConfigTypes.trueOrFalse(),
-            "false",
-            "Whether the cluster rebalances by itself when a broker is added, a disk fills up, or a broker is dead."));
-    public static final ConfigKey<Duration> BALANCE_DEAD_BROKER_TIMEOUT = clusterWide(key(
-            "balance.dead.broker.timeout",
-            ConfigTypes.duration(Duration.ofSeconds(1), Duration.ofDays(365)),
-            "30m",
-            "How long a broker may be fenced before balance.auto replaces its replicas."));
+    public static final ConfigKey<Boolean> BALANCE_AUTO = clusterWide(
+            key(
+                    "balance.auto",
+                    ConfigTypes.trueOrFalse(),
+                    "false",
+                    "Whether the cluster replaces offline replicas, and rebalances when a broker is added or a disk fills up."));
+    public static final ConfigKey<Duration> BALANCE_DEAD_BROKER_TIMEOUT = clusterWide(
+            key(
+                    "balance.dead.broker.timeout",
+                    ConfigTypes.duration(Duration.ofSeconds(1), Duration.ofDays(365)),
+                    "30m",
+                    "How long a replica may be offline, on a fenced broker or a faulty disk, before balance.auto replaces it."));
     public static final ConfigKey<Integer> BALANCE_DISK_PERCENT = clusterWide(key(
             "balance.disk.percent",
             ConfigTypes.integer(10, 100),

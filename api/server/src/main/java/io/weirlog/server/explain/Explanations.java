@@ -48,6 +48,7 @@ public final class Explanations {
         findings.addAll(ArchiveCauses.of(snapshot.answers()));
         partitions.stream().filter(one -> !PartitionCauses.isUnserved(one)).forEach(findings::add);
         var image = snapshot.image();
+        findings.addAll(HealCauses.of(snapshot, _ -> true));
         findings.addAll(SetupCauses.of(image));
         groups.forEach(group -> findings.addAll(GroupCauses.serious(group, snapshot.stalled(group.getGroupId()), now)));
         return Explanation.traced(
@@ -119,6 +120,8 @@ public final class Explanations {
                 .filter(finding -> !isAtWork(finding, now))
                 .forEach(findings::add);
         findings.addAll(SetupCauses.ofLeaders(snapshot.image(), topic.partitions().stream()));
+        findings.addAll(
+                HealCauses.of(snapshot, replica -> replica.partition().topicId().equals(topic.id())));
         findings.addAll(ArchiveCauses.ofTopic(snapshot, topic));
         findings.addAll(ClusterCauses.awayBehind(snapshot, findings));
         return Explanation.traced(
@@ -139,7 +142,8 @@ public final class Explanations {
 
     public static Explanation partition(Snapshot snapshot, TopicPartition id) {
         var setup = SetupCauses.ofLeaders(snapshot.image(), snapshot.image().partition(id).stream());
-        return Explanation.of(state(snapshot, id), both(partitions(snapshot, List.of(id)), setup), 0);
+        var unhealed = HealCauses.of(snapshot, replica -> replica.partition().equals(id));
+        return Explanation.of(state(snapshot, id), both(partitions(snapshot, List.of(id)), both(unhealed, setup)), 0);
     }
 
     public static Explanation append(Snapshot snapshot, TopicPartition id) {
@@ -182,6 +186,7 @@ public final class Explanations {
         PartitionCauses.damaged(snapshot).stream()
                 .filter(one -> one.replica().equals(broker))
                 .forEach(findings::add);
+        findings.addAll(HealCauses.of(snapshot, replica -> replica.broker().equals(broker)));
         findings.addAll(slow(snapshot, broker));
         findings.addAll(ArchiveCauses.ofBroker(snapshot, broker));
         SetupCauses.of(snapshot.image()).stream()

@@ -8,6 +8,7 @@ public sealed interface Finding
                 ArchiveFinding,
                 ClusterFinding,
                 GroupFinding,
+                HealFinding,
                 PartitionFinding,
                 QueueFinding,
                 QuotaFinding,

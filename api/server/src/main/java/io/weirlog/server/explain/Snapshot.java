@@ -5,6 +5,8 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.LaggingGroup;
 import io.weirlog.internal.v1.StalledPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.balance.Obstacle;
+import io.weirlog.metadata.balance.ReplicaId;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.status.BrokerReports;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 /// @param transactions that are open, by the ids of their producers, as far as they are known
 /// @param nodes the reports of all nodes, as far as they were asked
 /// @param fullQuotas on stored bytes, as this broker knows them
+/// @param unhealed the offline replicas that `balance.auto` cannot replace
 public record Snapshot(
         MetadataImage image,
         boolean hasActiveController,
@@ -33,19 +36,30 @@ public record Snapshot(
         TroubleTimes.Known times,
         Map<Long, Transaction> transactions,
         Map<BrokerId, NodeReport> nodes,
-        List<StorageQuotas.Full> fullQuotas) {
+        List<StorageQuotas.Full> fullQuotas,
+        Map<ReplicaId, Obstacle> unhealed) {
     /// What its coordinator says of a transaction.
     ///
     /// @param id the transactional id; empty if the one who asks may not know of it
     public record Transaction(Optional<String> id, Optional<Instant> begun) {}
 
     public Snapshot withTransactions(Map<Long, Transaction> open) {
-        return new Snapshot(image, hasActiveController, voters, answers, flapping, times, open, nodes, fullQuotas);
+        return new Snapshot(
+                image, hasActiveController, voters, answers, flapping, times, open, nodes, fullQuotas, unhealed);
     }
 
     public Snapshot withNodes(Map<BrokerId, NodeReport> known) {
         return new Snapshot(
-                image, hasActiveController, voters, answers, flapping, times, transactions, known, fullQuotas);
+                image,
+                hasActiveController,
+                voters,
+                answers,
+                flapping,
+                times,
+                transactions,
+                known,
+                fullQuotas,
+                unhealed);
     }
 
     /// Returns whether the node is fenced or silent, as a broker or as a voter. The health check reports these nodes.

@@ -6,6 +6,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.balance.ReplicaId;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
@@ -79,6 +80,12 @@ public final class TroubleTimes implements MetadataListener {
 
         Optional<Since> outOfSync(TopicPartition id, BrokerId replica) {
             return Optional.ofNullable(of(id).outOfSync().get(replica));
+        }
+
+        public boolean isOutOfSyncSince(ReplicaId replica, Instant time) {
+            return outOfSync(replica.partition(), replica.broker())
+                    .filter(since -> !since.at().isAfter(time))
+                    .isPresent();
         }
 
         private PartitionTimes of(TopicPartition id) {

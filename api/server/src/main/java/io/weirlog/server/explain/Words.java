@@ -19,6 +19,7 @@ public final class Words {
             case ThrottleFinding throttle -> QuotaWords.of(throttle);
             case ArchiveFinding archive -> ArchiveWords.of(archive);
             case SetupFinding setup -> SetupWords.of(setup);
+            case HealFinding heal -> HealWords.of(heal);
             case QueueFinding queue -> QueueWords.of(queue);
             case GroupFinding group -> GroupWords.of(group);
             case TransactionFinding transaction -> TransactionWords.of(transaction);

@@ -3,6 +3,8 @@ package io.weirlog.server.node;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.server.balance.BalanceCalls;
+import io.weirlog.server.balance.HealObstacles;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.delay.DelayMeters;
 import io.weirlog.server.delay.DelayedCounts;
@@ -68,7 +70,9 @@ final class StatusServices implements BrokerPart {
                 nodes,
                 flapping,
                 times,
-                data.storageQuotas);
+                data.storageQuotas,
+                new HealObstacles(
+                        new BalanceCalls(broker.identity, broker.fanOut), metadata.liveConfig(), broker.executor));
         var queues = coordinators.queues.api(
                 new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedJobs));
         var cluster = new ClusterApi(
@@ -135,8 +139,13 @@ final class StatusServices implements BrokerPart {
         var rates = broker.resources.opened(new TopicRates(partitions, timers));
         var quotaUse = new LocalQuotaUse(
                 broker.config.nodeId(), broker.topics::image, partitions, limits.users()::counts, delayed);
-        var load = broker.resources.opened(
-                new LocalLoad(partitions, reserve, broker.monitor.latencies(), broker.metadata.liveConfig(), timers));
+        var load = broker.resources.opened(new LocalLoad(
+                partitions,
+                reserve,
+                broker.monitor.latencies(),
+                broker.metadata.liveConfig(),
+                broker.registry,
+                timers));
         return new LocalObservations(
                 partitions, reserve, rates, broker.history, limits.connections().clients(), quotaUse, load, delayed);
     }

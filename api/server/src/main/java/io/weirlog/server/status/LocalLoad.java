@@ -1,5 +1,6 @@
 package io.weirlog.server.status;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.DiskLoad;
 import io.weirlog.internal.v1.LoadReport;
@@ -32,6 +33,7 @@ public final class LocalLoad implements AutoCloseable {
     private final DiskReserve reserve;
     private final AppendLatencies latencies;
     private final LiveConfig config;
+    private final MeterRegistry registry;
     private final ScheduledFuture<?> sampling;
     private final Map<TopicPartition, Rate> rates = new ConcurrentHashMap<>();
     /// Only the timer uses it.
@@ -54,11 +56,13 @@ public final class LocalLoad implements AutoCloseable {
             DiskReserve reserve,
             AppendLatencies latencies,
             LiveConfig config,
+            MeterRegistry registry,
             ScheduledExecutorService timers) {
         this.partitions = partitions;
         this.reserve = reserve;
         this.latencies = latencies;
         this.config = config;
+        this.registry = registry;
         sampling = Scheduler.every(Duration.ofSeconds(SAMPLE_SECONDS), timers, "load", this::sample);
     }
 
@@ -113,6 +117,7 @@ public final class LocalLoad implements AutoCloseable {
                         report.addDisksBuilder()
                                 .setPath(folder.toString())
                                 .setFailed(failure.isPresent())
+                                .setLate(VitalsReader.isLate(registry, folder.toString()))
                                 .setCordoned(partitions.disks().isCordoned(folder))));
         var byDevice = reserve.rooms().stream().collect(Collectors.groupingBy(room -> device(room.folder())));
         for (var sharing : byDevice.values()) {

@@ -20,6 +20,7 @@ public final class VitalsReader {
     private static final double ROOMY = 0.4;
 
     private static final double HOURS_MIN = 24;
+    private static final String DISK_LATE = "weirlog.disk.late";
     private static final int TOPICS_MAX = 3;
     /// Who looks for the cause of an alert comes within that time.
     private static final Duration REFUSED_LATELY = Duration.ofHours(1);
@@ -62,9 +63,14 @@ public final class VitalsReader {
         return ages;
     }
 
+    static boolean isLate(MeterRegistry registry, String directory) {
+        return registry.find(DISK_LATE).tag("directory", directory).gauges().stream()
+                .anyMatch(gauge -> gauge.value() > 0);
+    }
+
     private Map<String, Long> lateDirectories() {
         var late = new HashMap<String, Long>();
-        for (var gauge : registry.find("weirlog.disk.late").gauges()) {
+        for (var gauge : registry.find(DISK_LATE).gauges()) {
             var directory = gauge.getId().getTag("directory");
             if (directory != null && gauge.value() > 0) {
                 late.put(directory, Math.round(1e3 * value("weirlog.disk.delay.seconds", 0, "directory", directory)));

@@ -174,6 +174,7 @@ final class Scene {
                 times.known(),
                 Map.of(),
                 Map.of(),
-                List.of());
+                List.of(),
+                Map.of());
     }
 }

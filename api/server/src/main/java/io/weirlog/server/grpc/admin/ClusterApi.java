@@ -20,6 +20,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.explain.ArchiveCauses;
+import io.weirlog.server.explain.HealCauses;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.QuotaCauses;
 import io.weirlog.server.explain.Snapshot;
@@ -199,6 +200,7 @@ public final class ClusterApi {
                 .addAllNotices(notices)
                 .addAllNotices(TlsCauses.notices(snapshot))
                 .addAllNotices(StrayNotices.of(snapshot))
+                .addAllNotices(HealCauses.notices(snapshot))
                 .addAllNotices(QuotaCauses.notices(snapshot))
                 .addAllNotices(ArchiveCauses.notices(snapshot))
                 .setMetadataIndex(snapshot.image().index());

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.balance.HealObstacles;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.TroubleTimes;
@@ -28,13 +29,16 @@ public record Snapshots(
         NodeReports nodes,
         FlappingReplicas flapping,
         TroubleTimes times,
-        StorageQuotas quotas) {
+        StorageQuotas quotas,
+        HealObstacles healing) {
     /// Always completes normally. The metadata are those of the moment when all have answered: who was silent may be
     /// out of service by then, and others lead what it led.
     ///
     /// @param partitions that brokers are asked about, as many as [BrokerReports] takes
     CompletableFuture<Snapshot> take(Collection<TopicPartition> partitions) {
+        var unhealed = healing.find(topics.image(), times.known()::isOutOfSyncSince);
         return voters.get()
+                .thenCombine(unhealed, (quorum, _) -> quorum)
                 .thenCombine(
                         reports.ask(topics.image(), partitions),
                         (quorum, answers) -> new Snapshot(
@@ -46,7 +50,8 @@ public record Snapshots(
                                 times.known(),
                                 Map.of(),
                                 Map.of(),
-                                quotas.full()));
+                                quotas.full(),
+                                unhealed.join()));
     }
 
     /// With the reports of all nodes, controllers included.

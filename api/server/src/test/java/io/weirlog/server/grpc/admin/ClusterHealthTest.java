@@ -92,7 +92,8 @@ class ClusterHealthTest {
                 TroubleTimes.Known.NOTHING,
                 Map.of(),
                 Map.of(),
-                List.of());
+                List.of(),
+                Map.of());
         assertEquals(
                 List.of(2, 3, 4),
                 Stream.of(1, 2, 3, 4, 5)
@@ -181,7 +182,8 @@ class ClusterHealthTest {
                 TroubleTimes.Known.NOTHING,
                 Map.of(),
                 Map.of(),
-                List.of());
+                List.of(),
+                Map.of());
         return ClusterHealth.problems(snapshot, Instant.EPOCH).stream()
                 .map(HealthProblem::getMessage)
                 .toList();

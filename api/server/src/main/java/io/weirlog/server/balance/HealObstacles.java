@@ -1,0 +1,60 @@
+package io.weirlog.server.balance;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.balance.HealPlan;
+import io.weirlog.metadata.balance.Obstacle;
+import io.weirlog.metadata.balance.ReplicaId;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.config.LiveConfig;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+
+/// Finds the offline replicas that `balance.auto` cannot replace. Any broker can tell, because it makes the same plan
+/// as the active controller. The lock lets requests share a survey, which lists all replicas of the cluster.
+public final class HealObstacles {
+    private static final long REUSE_MILLIS_MAX = 10_000;
+
+    private final BalanceCalls brokers;
+    private final LiveConfig config;
+    private final Executor executor;
+    private CompletableFuture<Map<ReplicaId, Obstacle>> last = CompletableFuture.completedFuture(Map.of());
+    private long reusedUntilNanos = System.nanoTime();
+
+    /// @param executor for tasks that block
+    public HealObstacles(BalanceCalls brokers, LiveConfig config, Executor executor) {
+        this.brokers = brokers;
+        this.config = config;
+        this.executor = executor;
+    }
+
+    /// Asks no broker unless a replica is overdue.
+    ///
+    /// @param outOfSyncSince whether a replica has been out of sync since that time, or longer
+    public synchronized CompletableFuture<Map<ReplicaId, Obstacle>> find(
+            MetadataImage image, BiPredicate<ReplicaId, Instant> outOfSyncSince) {
+        var settings = Rebalancer.settings(config);
+        var due = Instant.now().minusMillis(settings.deadBrokerMillis());
+        var overdue = settings.auto() && image.state().has(Feature.REBALANCING)
+                ? ReplicaId.outOfSync(image)
+                        .filter(replica -> outOfSyncSince.test(replica, due))
+                        .toList()
+                : List.<ReplicaId>of();
+        if (overdue.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        if (last.isDone() && System.nanoTime() - reusedUntilNanos >= 0) {
+            reusedUntilNanos = System.nanoTime()
+                    + TimeUnit.MILLISECONDS.toNanos(Math.min(REUSE_MILLIS_MAX, settings.surveyMillis()));
+            last = CompletableFuture.supplyAsync(
+                    () -> HealPlan.of(image, brokers.survey(image, _ -> true), overdue, settings.diskPercent())
+                            .blocked(),
+                    executor);
+        }
+        return last.copy();
+    }
+}

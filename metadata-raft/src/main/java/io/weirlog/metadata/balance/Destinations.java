@@ -1,0 +1,66 @@
+package io.weirlog.metadata.balance;
+
+import io.weirlog.metadata.balance.Layout.Replica;
+import java.util.OptionalInt;
+import java.util.function.IntPredicate;
+
+/// Chooses the broker for a replica that must leave its own.
+final class Destinations {
+    private final Layout layout;
+    private final double replicaBytesMean;
+
+    Destinations(Layout layout) {
+        this.layout = layout;
+        this.replicaBytesMean = Math.max(
+                1,
+                layout.replicas()
+                        .mapToLong(replica -> replica.sizeBytes)
+                        .average()
+                        .orElse(0));
+    }
+
+    /// Returns the least loaded broker in the racks that have least of the partition. A large replica looks mostly at
+    /// bytes, a small one at counts.
+    OptionalInt best(Replica replica, IntPredicate allowed) {
+        var best = OptionalInt.empty();
+        int bestInRack = Integer.MAX_VALUE;
+        double bestLoad = 0;
+        for (int broker = 0; broker < layout.nodes.length; broker++) {
+            if (replica.isVacant(broker)
+                    && keepsRacks(replica, broker)
+                    && replica.fits(broker)
+                    && allowed.test(broker)) {
+                var node = layout.nodes[broker];
+                int inRack = replica.inRackOf(broker);
+                double loaded =
+                        node.replicas + (replica.sizeBytes / replicaBytesMean) * (node.sizeBytes / replicaBytesMean);
+                if (inRack < bestInRack || (inRack == bestInRack && loaded < bestLoad)) {
+                    best = OptionalInt.of(broker);
+                    bestInRack = inRack;
+                    bestLoad = loaded;
+                }
+            }
+        }
+        return best;
+    }
+
+    boolean keepsRacks(Replica replica, int broker) {
+        return replica.inRackOf(broker) == 0
+                || replica.inRackOf(replica.broker()) > 0
+                || layout.hasGainedRack(replica.placed);
+    }
+
+    /// Returns why [#best] finds no broker.
+    Obstacle shortage(Replica replica, IntPredicate allowed) {
+        var vacant = layout.openBrokers().stream()
+                .filter(replica::isVacant)
+                .filter(allowed::test)
+                .toList();
+        if (vacant.isEmpty()) {
+            return Obstacle.TOO_FEW_BROKERS;
+        }
+        return vacant.stream().anyMatch(broker -> keepsRacks(replica, broker))
+                ? Obstacle.NO_SPACE
+                : Obstacle.TOO_FEW_RACKS;
+    }
+}

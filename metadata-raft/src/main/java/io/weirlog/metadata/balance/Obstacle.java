@@ -1,0 +1,14 @@
+package io.weirlog.metadata.balance;
+
+/// The reason why a replica cannot go to another broker.
+public enum Obstacle {
+    TOO_FEW_BROKERS,
+    TOO_FEW_RACKS,
+    NO_SPACE,
+    /// No leader serves the partition, so an offline replica may have its last copy.
+    NO_SOURCE,
+    /// The partition's reassignment has added a replica that is out of service and must stay for now.
+    ADDED_REPLICA_AWAY,
+    /// Half of the brokers are fenced. Copies would overload the rest.
+    HALF_FENCED
+}
