@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// | of records | those without a key, and of each key the latest; a tombstone only until the delete horizon |
 /// | of records of an aborted transaction | none of them |
 /// | a marker | all of it, until its transaction has nothing left and after that its horizon has passed |
-/// | without a record left, the first of an epoch, the last of a live producer or of a new segment | its header |
+/// | without a record left, an epoch's first, a new segment's last, or of a producer's last five | its header |
 /// | without a record left | nothing |
 ///
 /// The first cleaning that keeps a tombstone, or finds a marker's transaction without anything left, sets the
 /// horizon (C3, KIP-534). Headers are kept so that a replica that copies the log learns where each epoch began
-/// (R4), so that the producer's next sequence can be told (P2), and so that a segment ends where the next begins: a
+/// (R4), so that it recognises a live producer's retries (P2), and so that a segment ends where the next begins: a
 /// lost one is then missed (L3).
 ///
 /// A batch that keeps all its records stays as it is, byte for byte.

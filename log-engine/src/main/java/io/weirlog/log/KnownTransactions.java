@@ -40,7 +40,8 @@ final class KnownTransactions implements BatchFilter.Transactions {
             return false;
         }
         return producer.last()
-                .map(last -> last.lastOffset() == batch.lastOffset())
+                .map(last -> last.lastOffset() == batch.lastOffset()
+                        || producer.earlier().stream().anyMatch(earlier -> earlier.lastOffset() == batch.lastOffset()))
                 // Without a batch of records, its last marker alone tells the epoch.
                 .orElseGet(() -> batch.isControl() && batch.producerEpoch() == producer.epoch());
     }

@@ -149,7 +149,8 @@ public final class LogCopy {
                 LogFileNames.TIME_INDEX,
                 LogFileNames.TRANSACTION_INDEX,
                 LogFileNames.SNAPSHOT,
-                LogFileNames.SNAPSHOT_COPY)) {
+                LogFileNames.SNAPSHOT_COPY,
+                LogFileNames.EARLIER_BATCHES)) {
             try {
                 bytes += copyFile(name(segment, suffix));
             } catch (NoSuchFileException | EOFException e) {

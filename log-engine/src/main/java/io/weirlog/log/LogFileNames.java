@@ -43,6 +43,8 @@ final class LogFileNames {
 
     /// See [ProducerSnapshots]. Programs that would let this copy become outdated delete it as a left-over.
     static final String SNAPSHOT_COPY = SNAPSHOT + CLEANED;
+    /// See [EarlierBatches]. The same holds of it.
+    static final String EARLIER_BATCHES = SNAPSHOT + DELETED;
 
     /// These have a copy with a checksum ([SmallFiles]). Damage to [#CLOSED_SEGMENTS] costs only a scan.
     static final List<String> TEXT_FILES = List.of(
@@ -50,8 +52,8 @@ final class LogFileNames {
 
     private static final int DIGITS = 20;
 
-    private static final Pattern SEGMENT_FILE =
-            Pattern.compile("(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot(?:\\.cleaned)?|\\.scan)");
+    private static final Pattern SEGMENT_FILE = Pattern.compile(
+            "(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot(?:\\.cleaned|\\.deleted)?|\\.scan)");
 
     private static final Pattern SWAP_FILE = Pattern.compile("(\\d{20})-(\\d{20})\\.swap");
 
@@ -128,6 +130,7 @@ final class LogFileNames {
                 || baseOffset(name, TRANSACTION_INDEX).isPresent()
                 || baseOffset(name, SNAPSHOT).isPresent()
                 || baseOffset(name, SNAPSHOT_COPY).isPresent()
+                || baseOffset(name, EARLIER_BATCHES).isPresent()
                 || baseOffset(name, SCAN).isPresent()
                 || TEXT_FILES.contains(name)
                 || name.equals(SYNCED_OFFSET)

@@ -162,7 +162,7 @@ public final class PartitionLog implements AutoCloseable {
         producers.forgetIdle(nowMillis);
     }
 
-    /// What the log knows of its producers, by producer id: the last batch of each, its epoch and open transaction.
+    /// What the log knows of its producers, by producer id: the last batches of each, its epoch and open transaction.
     public List<ProducerTable.Entry> producers() {
         return producers.entries();
     }

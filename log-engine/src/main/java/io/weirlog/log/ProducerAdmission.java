@@ -6,6 +6,7 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,12 @@ public final class ProducerAdmission {
     public int nextSequence(long producerId) {
         var state = stateOf(producerId);
         return state == null ? 0 : state.nextSequence();
+    }
+
+    /// The remembered batches of a batch's producer and epoch, the oldest first.
+    List<ProducerTable.Appended> batchesInEpochOf(RecordBatch batch) {
+        var state = stateOf(batch.producerId());
+        return state == null ? List.of() : state.batchesIn(batch.producerEpoch());
     }
 
     /// Whether the transaction is open here that a transactional batch belongs to: its producer has begun one in the

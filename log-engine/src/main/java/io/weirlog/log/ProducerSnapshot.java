@@ -75,6 +75,8 @@ public final class ProducerSnapshot {
                 .allMatch(entry -> entry.producerId() >= 0
                         && entry.epoch() >= 0
                         && entry.last().map(Appended::lastOffset).orElse(-1L) < offset
+                        && entry.earlier().stream()
+                                .allMatch(batch -> batch.baseOffset() >= 0 && batch.lastOffset() < offset)
                         && entry.transactionStart().orElse(-1) < offset);
     }
 

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 /// is built from the batches, and lacks the producers that wrote only before the log's start. By the owner.
 ///
 /// The records of those producers still exist if the log is tiered (P2), so such a log writes each snapshot twice.
+///
+/// A file beside a snapshot holds its [EarlierBatches]. Without it, [RepeatedBatches] has to search the log.
 final class ProducerSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
 
@@ -32,6 +34,9 @@ final class ProducerSnapshots {
     private final TreeSet<Long> offsets = new TreeSet<>();
 
     private final Set<Long> copied = new HashSet<>();
+    /// Such a file outlives its snapshot until the next one has synced the directory. A crash could otherwise bring
+    /// the snapshot back alone.
+    private final Set<Long> withEarlier = new TreeSet<>();
 
     /// @param names of the files in the log's directory
     ProducerSnapshots(LogContext context, List<String> names) {
@@ -39,6 +44,7 @@ final class ProducerSnapshots {
         for (var name : names) {
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT).ifPresent(offsets::add);
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT_COPY).ifPresent(copied::add);
+            LogFileNames.baseOffset(name, LogFileNames.EARLIER_BATCHES).ifPresent(withEarlier::add);
         }
         offsets.addAll(copied);
     }
@@ -59,13 +65,32 @@ final class ProducerSnapshots {
                 entries = read(offset, LogFileNames.SNAPSHOT_COPY);
             }
             if (entries.isPresent()) {
-                return Optional.of(new Found(offset, entries.get()));
+                return Optional.of(new Found(offset, completed(offset, entries.get())));
             }
             removeIf(each -> each == offset);
         }
     }
 
+    private List<Entry> completed(long offset, List<Entry> entries) throws IOException {
+        if (!hasEarlier(offset)) {
+            return entries;
+        }
+        return bytesOf(offset, LogFileNames.EARLIER_BATCHES)
+                .flatMap(bytes -> EarlierBatches.addTo(entries, bytes))
+                .orElse(entries);
+    }
+
+    private boolean hasEarlier(long offset) {
+        return withEarlier.contains(offset);
+    }
+
     private Optional<List<Entry>> read(long offset, String suffix) throws IOException {
+        return bytesOf(offset, suffix)
+                .flatMap(ProducerSnapshot::decode)
+                .filter(entries -> ProducerSnapshot.canBeOf(offset, entries));
+    }
+
+    private Optional<ByteBuffer> bytesOf(long offset, String suffix) throws IOException {
         try (var in = context.storage().openForRead(context.segmentFile(offset, suffix))) {
             var sizeBytes = in.sizeBytes();
             if (sizeBytes > BYTES_MAX) {
@@ -73,7 +98,7 @@ final class ProducerSnapshots {
             }
             var bytes = ByteBuffer.allocate((int) sizeBytes);
             in.read(0, bytes);
-            return ProducerSnapshot.decode(bytes.flip()).filter(entries -> ProducerSnapshot.canBeOf(offset, entries));
+            return Optional.of(bytes.flip());
         } catch (SystemLimitException e) {
             throw e;
         } catch (IOException e) {
@@ -85,23 +110,58 @@ final class ProducerSnapshots {
     /// Writes one unless it is there. Durable on return (L7).
     void write(long offset, ProducerTable table) throws IOException {
         if (!offsets.contains(offset)) {
-            var bytes = ProducerSnapshot.encode(table.entries());
-            SmallFiles.replace(
-                    context.storage(), context.segmentFile(offset, LogFileNames.SNAPSHOT), bytes.duplicate());
+            var entries = table.entries();
+            var bytes = ProducerSnapshot.encode(entries);
+            var file = context.segmentFile(offset, LogFileNames.SNAPSHOT);
+            try {
+                writeEarlier(offset, entries);
+                SmallFiles.replace(context.storage(), file, bytes.duplicate());
+            } catch (IOException e) {
+                if (!DiskFull.isCauseOf(e) || !hasEarlier(offset)) {
+                    throw e;
+                }
+                // The snapshot gets the last room, because retention must roll the log to make more.
+                removeEarlier(offset);
+                SmallFiles.replace(context.storage(), file, bytes.duplicate());
+            }
             offsets.add(offset);
+            removeEarlierIf(each -> !offsets.contains(each));
             if (context.config().localRetention().isPresent() && !table.isEmpty()) {
                 writeCopy(offset, bytes);
             }
         }
     }
 
-    /// A full disk goes without the copy, because retention must roll the log to make room.
-    private void writeCopy(long offset, ByteBuffer bytes) throws IOException {
-        copied.add(offset);
-        var file = context.segmentFile(offset, LogFileNames.SNAPSHOT_COPY);
+    /// The snapshot follows, and its sync of the directory makes this name durable too.
+    private void writeEarlier(long offset, List<Entry> entries) throws IOException {
+        removeEarlier(offset);
+        var bytes = EarlierBatches.encode(entries);
+        if (bytes.isPresent()) {
+            withEarlier.add(offset);
+            writeSynced(offset, LogFileNames.EARLIER_BATCHES, bytes.get());
+        }
+    }
+
+    private void removeEarlier(long offset) throws IOException {
+        if (hasEarlier(offset)) {
+            context.storage().delete(context.segmentFile(offset, LogFileNames.EARLIER_BATCHES));
+            withEarlier.remove(offset);
+        }
+    }
+
+    private void writeSynced(long offset, String suffix, ByteBuffer bytes) throws IOException {
+        var file = context.segmentFile(offset, suffix);
         try (var out = context.storage().openForWrite(file)) {
             out.write(0, bytes);
             context.storage().syncSmall(file, out);
+        }
+    }
+
+    /// A full disk goes without the copy, because retention must roll the log to make room.
+    private void writeCopy(long offset, ByteBuffer bytes) throws IOException {
+        copied.add(offset);
+        try {
+            writeSynced(offset, LogFileNames.SNAPSHOT_COPY, bytes);
             context.storage().syncDirectory(context.directory());
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
@@ -139,6 +199,7 @@ final class ProducerSnapshots {
 
     void removeBefore(long offset) throws IOException {
         removeIf(each -> each < offset);
+        removeEarlierIf(each -> each < offset);
     }
 
     void removeAfter(long offset) throws IOException {
@@ -152,6 +213,14 @@ final class ProducerSnapshots {
                 removeCopy(offset);
                 context.storage().delete(context.segmentFile(offset, LogFileNames.SNAPSHOT));
                 each.remove();
+            }
+        }
+    }
+
+    private void removeEarlierIf(LongPredicate unwanted) throws IOException {
+        for (var offset : List.copyOf(withEarlier)) {
+            if (unwanted.test(offset)) {
+                removeEarlier(offset);
             }
         }
     }

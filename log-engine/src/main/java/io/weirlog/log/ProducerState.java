@@ -13,6 +13,7 @@ import io.weirlog.log.SequenceCheckResult.UnknownProducer;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TransactionMarker;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -46,6 +47,7 @@ final class ProducerState {
     ProducerState(Entry entry) {
         this.epoch = entry.epoch();
         this.batches = new ArrayDeque<>(ProducerTable.BATCHES_KEPT);
+        batches.addAll(entry.earlier());
         entry.last().ifPresent(batches::addLast);
         this.timestampMillis = entry.timestampMillis();
         this.coordinatorEpoch = entry.coordinatorEpoch();
@@ -68,7 +70,12 @@ final class ProducerState {
                 Optional.ofNullable(batches.peekLast()),
                 timestampMillis,
                 coordinatorEpoch,
-                transactionStart);
+                transactionStart,
+                List.copyOf(batches).subList(0, Math.max(0, batches.size() - 1)));
+    }
+
+    List<Appended> batchesIn(short batchEpoch) {
+        return batchEpoch == epoch ? List.copyOf(batches) : List.of();
     }
 
     OptionalLong transactionStart() {
@@ -160,15 +167,13 @@ final class ProducerState {
     /// @return whether it begins a transaction
     boolean appended(RecordBatch batch, long baseOffset) {
         enter(batch);
-        if (batches.size() == ProducerTable.BATCHES_KEPT) {
+        if (batch.baseSequence() != nextSequence()) {
+            // Compaction has left a gap. A retry of a batch in it must count as old, not as out of order.
+            batches.clear();
+        } else if (batches.size() == ProducerTable.BATCHES_KEPT) {
             batches.removeFirst();
         }
-        batches.addLast(new Appended(
-                batch.baseSequence(),
-                ProducerTable.lastSequence(batch),
-                baseOffset,
-                baseOffset + batch.lastOffsetDelta(),
-                batch.maxTimestamp()));
+        batches.addLast(Appended.of(batch, baseOffset));
         // Compaction empties batches, and only of transactions that are decided.
         if (batch.isTransactional() && transactionStart.isEmpty() && batch.recordCount() > 0) {
             transactionStart = OptionalLong.of(baseOffset);

@@ -35,7 +35,7 @@ import java.util.TreeMap;
 public final class ProducerTable {
     /// As many as a producer may have in flight.
     static final int BATCHES_KEPT = 5;
-    /// Several MB of memory, and of each snapshot half a MB.
+    /// Several MB of memory, and 1.4 MB for each snapshot.
     static final int PRODUCERS_MAX = 10_000;
     /// How many with an open transaction are passed over for one that may be forgotten.
     private static final int PASSED_OVER_MAX = 16;
@@ -54,22 +54,55 @@ public final class ProducerTable {
     private long idleClockMillis;
 
     /// A batch that a producer has in the log.
-    public record Appended(
-            int baseSequence, int lastSequence, long baseOffset, long lastOffset, long timestampMillis) {}
+    public record Appended(int baseSequence, int lastSequence, long baseOffset, long lastOffset, long timestampMillis) {
+        static Appended of(RecordBatch batch, long baseOffset) {
+            return new Appended(
+                    batch.baseSequence(),
+                    ProducerTable.lastSequence(batch),
+                    baseOffset,
+                    baseOffset + batch.lastOffsetDelta(),
+                    batch.maxTimestamp());
+        }
+    }
 
-    /// What a snapshot keeps of a producer: of its batches only the last.
+    /// The state of one producer.
     ///
     /// @param last empty if the producer's epoch has only a marker yet
     /// @param timestampMillis of its last batch or marker
     /// @param coordinatorEpoch of its last marker
     /// @param transactionStart the first offset of its open transaction
+    /// @param earlier up to four batches before the last one, the oldest first
     public record Entry(
             long producerId,
             short epoch,
             Optional<Appended> last,
             long timestampMillis,
             OptionalInt coordinatorEpoch,
-            OptionalLong transactionStart) {}
+            OptionalLong transactionStart,
+            List<Appended> earlier) {
+        public Entry {
+            earlier = List.copyOf(earlier);
+        }
+
+        /// The part that a [ProducerSnapshot] holds.
+        public Entry(
+                long producerId,
+                short epoch,
+                Optional<Appended> last,
+                long timestampMillis,
+                OptionalInt coordinatorEpoch,
+                OptionalLong transactionStart) {
+            this(producerId, epoch, last, timestampMillis, coordinatorEpoch, transactionStart, List.of());
+        }
+
+        public Entry withEarlier(List<Appended> batches) {
+            return new Entry(producerId, epoch, last, timestampMillis, coordinatorEpoch, transactionStart, batches);
+        }
+
+        public Entry withoutTransaction() {
+            return new Entry(producerId, epoch, last, timestampMillis, coordinatorEpoch, OptionalLong.empty(), earlier);
+        }
+    }
 
     public ProducerTable() {
         this(PRODUCERS_MAX);
@@ -79,7 +112,7 @@ public final class ProducerTable {
         this.producersMax = producersMax;
     }
 
-    /// The table as a snapshot has kept it; of each producer's batches it knows the last.
+    /// The table as a snapshot has kept it.
     public static ProducerTable of(List<Entry> entries) {
         var table = new ProducerTable();
         entries.stream()

@@ -1,58 +1,195 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.ProducerTable.Appended;
+import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
-/// Distinguishes a retry from other records under the same sequence, by reading the first batch back from the log.
+/// Distinguishes a retry from other records under the same sequence, by reading the first ones back from the log.
 ///
-/// Nothing is remembered for this, so the answer is the same after a restart and at a new leader.
+/// Nothing is remembered for this, so appends pay nothing, and the answer is the same after a restart and at a new
+/// leader. Keys, values and headers count. Times, compression and the bounds of batches do not, because brokers and
+/// some clients encode each attempt anew. Records that are deleted or unreadable count as equal, so that a retry is
+/// never refused. Only the log's owner may compare.
 public final class RepeatedBatches {
-    /// The log's owner compares, and other partitions wait meanwhile. Packed and unpacked.
-    private static final int COMPARED_BYTES_MAX = 4 << 20;
+    private static final int SMALL_BYTES_MAX = 4 << 20;
+    /// A comparison holds up to three copies of the records on the heap.
+    private static final int LARGE_BYTES_MAX =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 8, SMALL_BYTES_MAX, 64 << 20);
+    /// All logs share the heap, so only one compares a large batch at a time.
+    private static final Semaphore LARGE = new Semaphore(1);
+    /// Another timestamp makes a record longer by at most so much.
+    private static final int RECORD_GROWTH_BYTES_MAX = 10;
 
     private RepeatedBatches() {}
 
-    /// Whether the batch at `first` certainly has other keys, values or headers than `batch`. Times and compression
-    /// do not count: a broker encodes plain records anew for each attempt. Returns false if the first batch is
-    /// deleted, unreadable or too large, so that a retry is never refused.
-    public static boolean differ(PartitionLog log, Offset first, ByteBuffer batch) {
+    /// What the log shows of a batch with a used sequence.
+    public sealed interface Verdict {
+        /// It repeats this batch.
+        record Retry(Appended first) implements Verdict {}
+
+        /// Other records have its sequences.
+        record Reused() implements Verdict {}
+
+        /// It is none of the producer's last five batches, and no record contradicts it.
+        record Old() implements Verdict {}
+
+        /// It may be one of the last five, or may never have come: neither the table nor the log can tell.
+        record Uncertain() implements Verdict {}
+
+        /// It has to be sent again, because another large batch is being compared.
+        record Busy() implements Verdict {}
+    }
+
+    /// Judges a [SequenceCheckResult.Duplicate].
+    ///
+    /// @param timestampMillis of the batch at `first`
+    public static Verdict judge(PartitionLog log, ByteBuffer batch, Offset first, long timestampMillis) {
+        var header = RecordBatch.of(batch);
+        var stored = new Appended(
+                header.baseSequence(),
+                ProducerTable.lastSequence(header),
+                first.value(),
+                first.value() + header.lastOffsetDelta(),
+                timestampMillis);
+        return compare(log, header, List.of(stored)).orElse(new Verdict.Retry(stored));
+    }
+
+    /// Judges a [SequenceCheckResult.OldDuplicate]. It can be one of the last five batches if the table has fewer, as
+    /// after the snapshot of a version before 0.4.0.
+    public static Verdict judgeOld(PartitionLog log, ByteBuffer batch) {
+        var header = RecordBatch.of(batch);
+        var known = log.admission().batchesInEpochOf(header);
+        if (known.isEmpty()) {
+            // A later batch of the same turn has ended the epoch.
+            return compare(
+                            log,
+                            header,
+                            search(log, header, log.logEndOffset().value()).batches())
+                    .orElse(new Verdict.Uncertain());
+        }
+        var oldest = known.getFirst();
+        // Each sequence in between has taken an offset.
+        var between = Math.max(0, oldest.baseSequence() - ProducerTable.lastSequence(header) - 1L);
+        var search = search(log, header, oldest.baseOffset() - between);
+        return compare(log, header, search.batches()).orElseGet(() -> {
+            if (known.size() == ProducerTable.BATCHES_KEPT) {
+                return new Verdict.Old();
+            }
+            if (!search.batches().isEmpty()) {
+                var first = search.batches().getFirst();
+                return hasNumbersOf(header, first) ? new Verdict.Retry(first) : new Verdict.Old();
+            }
+            // The table has lost nothing since this leader began, so the producer has begun with that batch.
+            var beganHere = log.epochAt(new Offset(oldest.baseOffset())).equals(log.latestEpoch());
+            return beganHere || search.sawAll() ? new Verdict.Old() : new Verdict.Uncertain();
+        });
+    }
+
+    private static SequenceSearch.Result search(PartitionLog log, RecordBatch batch, long before) {
         try {
-            if (log.holds(batch, first)
-                    || !(log.read(first, 1, log.logEndOffset()) instanceof ReadResult.Slice(var slice))) {
-                return false;
-            }
-            try (slice) {
-                if (slice.isEmpty() || !slice.baseOffset().equals(first) || slice.length() > COMPARED_BYTES_MAX) {
-                    return false;
-                }
-                var bytes = ByteBuffer.allocate(slice.length());
-                slice.copyTo(bytes);
-                var stored = RecordBatch.parse(bytes.flip());
-                return stored.crcIsValid() && differ(stored, RecordBatch.of(batch));
-            }
-        } catch (IOException | MalformedBatchException unknown) {
-            return false;
+            return SequenceSearch.run(log.state().view(), batch, before);
+        } catch (IOException unreadable) {
+            return new SequenceSearch.Result(List.of(), false);
         }
     }
 
-    /// Compares the records that compaction has left of the stored batch.
-    private static boolean differ(RecordBatch stored, RecordBatch repeated) throws MalformedBatchException {
-        var kept = RecordReader.open(stored, COMPARED_BYTES_MAX);
-        var sent = RecordReader.open(repeated, COMPARED_BYTES_MAX);
-        var hasKept = kept.next();
-        while (hasKept && sent.next()) {
-            if (sent.offsetDelta() == kept.offsetDelta()) {
-                if (!Objects.equals(kept.key(), sent.key())
-                        || !Objects.equals(kept.value(), sent.value())
-                        || !kept.headers().equals(sent.headers())) {
-                    return true;
+    private static boolean hasNumbersOf(RecordBatch batch, Appended stored) {
+        return stored.baseSequence() == batch.baseSequence()
+                && stored.lastSequence() == ProducerTable.lastSequence(batch);
+    }
+
+    /// Empty if nothing speaks against a retry.
+    private static Optional<Verdict> compare(PartitionLog log, RecordBatch batch, List<Appended> stored) {
+        try {
+            if (stored.isEmpty()
+                    || log.holds(batch.slice(), new Offset(stored.getFirst().baseOffset()))) {
+                return Optional.empty();
+            }
+            try {
+                return compare(log, batch, stored, SMALL_BYTES_MAX);
+            } catch (DecompressedTooLargeException large) {
+                if (!LARGE.tryAcquire()) {
+                    return Optional.of(new Verdict.Busy());
                 }
-                hasKept = kept.next();
+                try {
+                    return compare(log, batch, stored, LARGE_BYTES_MAX);
+                } finally {
+                    LARGE.release();
+                }
+            }
+        } catch (IOException | MalformedBatchException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Verdict> compare(PartitionLog log, RecordBatch batch, List<Appended> stored, int bytesMax)
+            throws IOException, MalformedBatchException {
+        var sent = RecordReader.open(batch, bytesMax);
+        // Equal records are about equally large, so a much larger batch with the same numbers need not be read.
+        var equalBytesMax = sent.unpacked().limit() + RECORD_GROWTH_BYTES_MAX * batch.recordCount();
+        sent.next();
+        for (var first : stored) {
+            var isWhole = hasNumbersOf(batch, first);
+            try {
+                var kept = read(log, first, isWhole ? Math.max(SMALL_BYTES_MAX, equalBytesMax) : bytesMax);
+                if (kept.isPresent() && differ(kept.get(), sent, first.baseSequence() - batch.baseSequence())) {
+                    return Optional.of(new Verdict.Reused());
+                }
+            } catch (DecompressedTooLargeException larger) {
+                if (!isWhole) {
+                    throw larger;
+                }
+                return Optional.of(new Verdict.Reused());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// The records that deletion and compaction have left of a batch.
+    private static Optional<RecordReader> read(PartitionLog log, Appended batch, int bytesMax)
+            throws IOException, MalformedBatchException {
+        if (!(log.read(new Offset(batch.lastOffset()), 1, log.logEndOffset()) instanceof ReadResult.Slice(var slice))) {
+            return Optional.empty();
+        }
+        try (slice) {
+            if (slice.isEmpty() || slice.baseOffset().value() != batch.baseOffset()) {
+                return Optional.empty();
+            }
+            // No codec adds a quarter to its input.
+            if (slice.length() > bytesMax + bytesMax / 4) {
+                throw new DecompressedTooLargeException(bytesMax);
+            }
+            var bytes = ByteBuffer.allocate(slice.length());
+            slice.copyTo(bytes);
+            var stored = RecordBatch.parse(bytes.flip());
+            return stored.crcIsValid() ? Optional.of(RecordReader.open(stored, bytesMax)) : Optional.empty();
+        }
+    }
+
+    /// @param sent on a record; moves forwards only
+    /// @param shift the index in `sent` of the sequence with which the stored batch begins
+    private static boolean differ(RecordReader kept, RecordReader sent, int shift) throws MalformedBatchException {
+        while (kept.next()) {
+            var index = kept.offsetDelta() + shift;
+            while (sent.offsetDelta() < index) {
+                if (!sent.next()) {
+                    return false;
+                }
+            }
+            if (sent.offsetDelta() == index
+                    && !(Objects.equals(kept.key(), sent.key())
+                            && Objects.equals(kept.value(), sent.value())
+                            && kept.headers().equals(sent.headers()))) {
+                return true;
             }
         }
         return false;

@@ -146,7 +146,22 @@ class CompactionTransactionTest {
             CompactionTest.clean(log, TestLogs.NOW);
             before = log.producers();
             assertEquals(3, before.size());
-            assertEquals(List.of("0-0:0", "57-57:0", "58-59:0", "[61-61:1]", "62-63:2"), batches(log));
+            assertEquals(
+                    List.of(
+                            "0-0:0",
+                            "45-45:0",
+                            "46-47:0",
+                            "48-48:0",
+                            "49-50:0",
+                            "51-51:0",
+                            "52-53:0",
+                            "54-54:0",
+                            "55-56:0",
+                            "57-57:0",
+                            "58-59:0",
+                            "[61-61:1]",
+                            "62-63:2"),
+                    batches(log));
         }
         for (var name : TestLogs.names(directory)) {
             if (name.endsWith(LogFileNames.SNAPSHOT)) {

@@ -167,7 +167,9 @@ class KafkaTransactionsTest {
         var bytes = Files.readAllBytes(directory.resolve("00000000000000000003.snapshot"));
         var entries = ProducerSnapshot.decode(ByteBuffer.wrap(bytes)).orElseThrow();
         assertEquals(
-                ours.entries(),
+                ours.entries().stream()
+                        .map(entry -> entry.withEarlier(List.of()))
+                        .toList(),
                 entries.stream()
                         .sorted((a, b) -> Long.compare(a.producerId(), b.producerId()))
                         .toList());

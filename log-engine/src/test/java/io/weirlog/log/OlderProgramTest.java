@@ -24,7 +24,7 @@ class OlderProgramTest {
     /// What it keeps, or deletes because it takes it for a left-over. Anything else it would only leave alone, and
     /// believe once more after years.
     private static final Pattern KNOWN_TO_IT =
-            Pattern.compile("\\d{20}\\.(log|index|timeindex|txnindex|snapshot)|(leader-epoch-checkpoint"
+            Pattern.compile("\\d{20}\\.(log|index|timeindex|txnindex|snapshot(\\.deleted)?)|(leader-epoch-checkpoint"
                     + "|partition\\.metadata|log-start-offset"
                     + "|(synced-offset|clean-shutdown|cleaner-offset)(\\.deleted)?)(\\.tmp)?");
 

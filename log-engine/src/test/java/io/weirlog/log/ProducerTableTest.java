@@ -397,7 +397,10 @@ class ProducerTableTest {
         table.take(marker(11, 6, Outcome.COMMIT, 13));
         var bytes = ProducerSnapshot.encode(table.entries());
         var read = ProducerTable.of(ProducerSnapshot.decode(bytes).orElseThrow());
-        assertEquals(table.entries(), read.entries());
+        assertEquals(
+                Optional.of(table.entries()),
+                EarlierBatches.addTo(
+                        read.entries(), EarlierBatches.encode(table.entries()).orElseThrow()));
         assertEquals(OptionalLong.of(8), read.firstOpenTransaction());
         assertTrue(ProducerSnapshot.canBeOf(end, table.entries()));
         assertFalse(ProducerSnapshot.canBeOf(9, table.entries()), "it tells of a batch up to 9");

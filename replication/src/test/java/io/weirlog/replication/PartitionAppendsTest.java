@@ -103,6 +103,22 @@ class PartitionAppendsTest {
     }
 
     @Test
+    void otherRecordsAreNoticedWhileTheFirstAreInFlight() throws Exception {
+        broker.host(LogConfig.defaults());
+        var results = new ArrayList<CompletableFuture<AppendResult>>();
+        for (var i = 0; i < 40; i++) {
+            var builder = new RecordBatchBuilder(Compression.NONE, 128);
+            builder.append(1000, null, new byte[] {(byte) i}, List.of());
+            builder.producer(7, (short) 0, i / 2);
+            results.add(broker.append(builder, Acks.ALL, Optional.empty(), 20_000));
+        }
+        for (var i = 1; i < results.size(); i += 2) {
+            var second = assertInstanceOf(AppendResult.Repeated.class, get(results.get(i)));
+            assertEquals(Optional.of(i / 2), second.reused().map(AppendResult.Reused::sequence));
+        }
+    }
+
+    @Test
     void whatAProducerMayNotSendIsRefused() throws Exception {
         broker.host(LogConfig.defaults());
         assertEquals(Offset.ZERO, baseOffset(appendFrom(7, 1, 0, Optional.empty())));

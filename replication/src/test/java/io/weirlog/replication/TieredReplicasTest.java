@@ -102,6 +102,38 @@ class TieredReplicasTest extends ThreeBrokers {
         Files.write(file(broker, baseOffset), bytes);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWipedReplicaKnowsTheLastFiveBatchesWhetherArchivedOrDeleted(boolean tiered) throws Exception {
+        if (tiered) {
+            start(ALL_BYTES);
+        } else {
+            start(LogConfig.builder().segmentBytes(900).build(), 1);
+        }
+        for (var sequence = 0; sequence < END; sequence += 2) {
+            assertInstanceOf(AppendResult.Appended.class, append(ONE, sequence).get());
+        }
+        awaitSameLogs(ALL, END);
+        if (tiered) {
+            controller().archive(0, 14, 0);
+        } else {
+            broker(ONE).deleteRecords(ID, Optional.of(new Offset(14))).get();
+        }
+        stop(THREE);
+        Files.move(folder.resolve(THREE.toString()), folder.resolve("wiped"));
+        start(THREE);
+        controller().restartWith(List.of(ONE, TWO));
+        awaitLogs(List.of(THREE), tiered ? 12 : 14, END);
+
+        controller().restartWith(List.of(THREE, ONE, TWO));
+        leading(THREE);
+        for (var sequence = END - 10; sequence < END; sequence += 2) {
+            var retry = assertInstanceOf(
+                    AppendResult.Repeated.class, append(THREE, sequence).get());
+            assertEquals(Optional.of(new Offset(sequence)), retry.first().map(AppendResult.First::baseOffset));
+        }
+    }
+
     /// KAFKA-15695.
     @Test
     void aWipedReplicaCopiesTheTailAndKnowsEarlierProducers() throws Exception {

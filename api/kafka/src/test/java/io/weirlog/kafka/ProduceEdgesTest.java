@@ -140,10 +140,10 @@ class ProduceEdgesTest {
                     1, produce(client, SHARED.name("repeated"), batch(id, 1)).baseOffset());
             assertEquals(
                     0, produce(client, SHARED.name("repeated"), batch(id, 0)).baseOffset());
-            // Kafka goes by the numbers alone.
+            // Kafka goes by the numbers alone, and loses this record.
             var other = MemoryRecords.withIdempotentRecords(
                     Compression.NONE, id, (short) 0, 1, new SimpleRecord("other".getBytes(UTF_8)));
-            assertEquals(1, produce(client, SHARED.name("repeated"), other).baseOffset());
+            assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, error(produce(client, SHARED.name("repeated"), other)));
             assertEquals(
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, error(produce(client, SHARED.name("repeated"), batch(id, 3))));
         }

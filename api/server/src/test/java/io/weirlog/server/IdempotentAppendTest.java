@@ -163,6 +163,9 @@ class IdempotentAppendTest {
         }
         var old = append(request(topic, numbered(id, 0, 0), "a0", "b0"));
         assertTrue(old.getRepeated() && !old.hasBaseOffset(), old::toString);
+        assertEquals(
+                ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE,
+                refused(request(topic, numbered(id, 0, 0), "a0", "other")).getReason());
         var unanswered = append(request(topic, numbered(id, 0, 12), "a6", "b6").setAcks(Acks.ACKS_NONE));
         assertTrue(unanswered.getRepeated() && !unanswered.hasBaseOffset(), unanswered::toString);
         assertEquals(15, node.values(topic, 0).size());

@@ -39,6 +39,7 @@ final class BugPatches {
         return switch (bug) {
             case EPOCH_NOT_PERSISTED -> List.of(new Patch.Skip("io.weirlog.log.PartitionLog", "beginEpoch"));
             case PRODUCERS_NOT_CUT -> List.of(new Patch.Skip("io.weirlog.log.LogProducers", "restoreAt"));
+            case ONE_BATCH_IN_SNAPSHOT -> List.of(new Patch.Skip("io.weirlog.log.ProducerSnapshots", "writeEarlier"));
             case DROPPED_DELETES_NOT_NOTED -> List.of(new Patch.Skip("io.weirlog.log.DroppedDeletes", "noteUpTo"));
             case EPOCHS_NOTED_TOO_LATE ->
                 List.of(

@@ -86,6 +86,8 @@ final class BugSeeds {
                 plan.has(LONE_LEADER);
             case PRODUCERS_NOT_CUT ->
                 plan.has(DEPOSED_LEADER) && needsAll(plan) && plan.has(Workload.IDEMPOTENT_WRITES);
+            case ONE_BATCH_IN_SNAPSHOT ->
+                plan.has(Fault.CLEAN_RESTART) && plan.has(Workload.IDEMPOTENT_WRITES) && !plan.compacted();
             case ACKNOWLEDGED_IN_FORMER_EPOCH ->
                 plan.has(LATE_SHRINK) && plan.has(Fault.SUCCESSION) && plan.replicas() > 2;
             case JOIN_AT_STALE_WATERMARK, JOIN_WITHOUT_CATCHING_UP ->

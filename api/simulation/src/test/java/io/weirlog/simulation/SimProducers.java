@@ -313,6 +313,9 @@ final class SimProducers {
             return switch (result) {
                 case AppendResult.Appended appended -> {
                     world.tookEffect(idempotent ? Workload.IDEMPOTENT_WRITES : Workload.PLAIN_WRITES);
+                    if (idempotent) {
+                        cluster.oracle.writers.checkRememberedBatches(life, partition, id);
+                    }
                     if (acks == Acks.ALL) {
                         cluster.oracle.writers.acknowledged(life, partition, batch, Optional.of(appended.baseOffset()));
                     }
@@ -320,6 +323,7 @@ final class SimProducers {
                 }
                 case AppendResult.Repeated repeated -> {
                     world.count("repeated batch answered");
+                    ClusterOracle.check(repeated.reused().isEmpty(), "P1: %s takes a retry for other records", life);
                     if (acks == Acks.ALL) {
                         cluster.oracle.writers.acknowledged(
                                 life, partition, batch, repeated.first().map(AppendResult.First::baseOffset));

@@ -8,12 +8,18 @@ import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /// Checks what brokers tell writers, and notes it for the end of the run.
 final class WriterOracle {
+    /// The file beside a snapshot has no copy, and a full disk goes without it.
+    private static final Set<Fault> SPOIL_EARLIER_BATCHES =
+            EnumSet.of(Fault.OTHER_BITS, Fault.READ_ERRORS, Fault.FULL_DISK, Fault.DAMAGED_SNAPSHOT);
+
     private final ClusterSim cluster;
 
     WriterOracle(ClusterSim cluster) {
@@ -52,6 +58,30 @@ final class WriterOracle {
                     value,
                     offset);
             truth.acknowledged.put(value, offset);
+        }
+    }
+
+    /// P1, P2: a leader recognises the retry of any batch that a producer may have in flight, whether or not one comes.
+    void checkRememberedBatches(SimLife life, TopicPartition id, long producerId) {
+        // A replica may lose its snapshots, and then has only the batches that are left in its log.
+        if (!(life.view(id).orElse(null) instanceof PartitionView.Leading leading)
+                || !leading.log().logStartOffset().equals(Offset.ZERO)
+                || cluster.plan.compacted()
+                || !cluster.plan.among(SPOIL_EARLIER_BATCHES).isEmpty()) {
+            return;
+        }
+        for (var producer : leading.log().producers()) {
+            if (producer.producerId() == producerId) {
+                var oldest = producer.earlier().stream()
+                        .findFirst()
+                        .or(producer::last)
+                        .orElseThrow();
+                check(
+                        producer.earlier().size() == 4 || oldest.baseSequence() == 0,
+                        "P2: %s has forgotten some of the last five batches of %s",
+                        life,
+                        producer);
+            }
         }
     }
 

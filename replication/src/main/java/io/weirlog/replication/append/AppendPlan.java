@@ -1,9 +1,13 @@
 package io.weirlog.replication.append;
 
+import io.weirlog.common.Durability;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.MarkerResult;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerAdmission;
+import io.weirlog.log.RepeatedBatches;
+import io.weirlog.log.RepeatedBatches.Verdict;
 import io.weirlog.log.SequenceCheckResult;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -21,7 +25,37 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
     ///
     /// @param first where it lies, if anybody knows
     /// @param end at or behind its end
-    public record Repeated(AppendCommand command, Optional<Place> first, Offset end) {}
+    public record Repeated(AppendCommand command, Optional<Place> first, Offset end) {
+        /// Compares the batch with the log, which must hold the accepted ones by now. Empty if that has to wait.
+        public Optional<AppendResult.Repeated> answer(PartitionLog log, LeaderEpoch epoch, Durability durability) {
+            var batch = command.batch().buffer();
+            var header = RecordBatch.of(batch);
+            var place = first;
+            var reused = Optional.<AppendResult.Reused>empty();
+            var uncertain = false;
+            if (!command.imported() && !header.isControl()) {
+                var verdict = first.map(
+                                known -> RepeatedBatches.judge(log, batch, known.baseOffset(), known.timestampMillis()))
+                        .orElseGet(() -> RepeatedBatches.judgeOld(log, batch));
+                switch (verdict) {
+                    case Verdict.Retry(var found) ->
+                        place = Optional.of(new Place(new Offset(found.baseOffset()), found.timestampMillis()));
+                    case Verdict.Reused() ->
+                        reused = Optional.of(new AppendResult.Reused(
+                                header.baseSequence(), log.admission().nextSequence(header.producerId())));
+                    case Verdict.Uncertain() -> uncertain = true;
+                    case Verdict.Old() -> {}
+                    case Verdict.Busy() -> {
+                        return Optional.empty();
+                    }
+                }
+            }
+            var where = place.map(at -> new AppendResult.First(
+                    at.baseOffset(), log.epochAt(at.baseOffset()).orElse(epoch), at.timestampMillis()));
+            return Optional.of(
+                    new AppendResult.Repeated(where, command.offsetCount(), 0, durability, reused, uncertain));
+        }
+    }
 
     /// Of a batch in the log.
     ///

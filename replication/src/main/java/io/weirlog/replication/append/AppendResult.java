@@ -35,19 +35,24 @@ public sealed interface AppendResult {
     ///
     /// @param first where; empty if it is so old that nobody knows any more
     /// @param acknowledgedBy as in [Appended]
-    /// @param reused present if the first batch has other records than this one. Kafka's protocol goes by the
-    ///     numbers alone; gRPC refuses the append
+    /// @param reused present if other records have its sequence; every port refuses the append then
+    /// @param uncertain whether it may be one of the producer's last five batches although `first` is empty
     record Repeated(
-            Optional<First> first, int recordCount, int acknowledgedBy, Durability durability, Optional<Reused> reused)
+            Optional<First> first,
+            int recordCount,
+            int acknowledgedBy,
+            Durability durability,
+            Optional<Reused> reused,
+            boolean uncertain)
             implements InLog {
         /// A retry, as far as the log shows.
         public Repeated(Optional<First> first, int recordCount, int acknowledgedBy, Durability durability) {
-            this(first, recordCount, acknowledgedBy, durability, Optional.empty());
+            this(first, recordCount, acknowledgedBy, durability, Optional.empty(), false);
         }
 
         @Override
         public Repeated heldBy(int replicas) {
-            return new Repeated(first, recordCount, replicas, durability, reused);
+            return new Repeated(first, recordCount, replicas, durability, reused, uncertain);
         }
     }
 

@@ -14,7 +14,7 @@ public sealed interface LeaderMessage {
     /// The follower's log is a prefix of the leader's: batches follow from its end on.
     ///
     /// @param droppedDeletesEnd see [LogOutline#droppedDeletesEnd]: the follower's log will lack the same
-    /// @param producers the leader's at the end of the follower's log, if that is tiered and has no record
+    /// @param producers the leader's at the end of the follower's log, if that has no record
     record Accepted(
             StreamSession session,
             Progress progress,

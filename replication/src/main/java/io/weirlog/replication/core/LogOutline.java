@@ -10,6 +10,7 @@ import io.weirlog.log.ReadResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// What a role may know of its replica's log: where it begins and ends, and which epochs wrote it. Read only; the log
 /// changes by the effects of the role alone, between two of its steps.
@@ -47,10 +48,23 @@ public interface LogOutline {
         return Optional.empty();
     }
 
-    /// The producers for a replica that begins at an offset. Empty if the log is not tiered or cannot be read: the
+    /// The producers for a replica that begins at an offset. Empty if there can be none or the log is unreadable: the
     /// replica then knows only the producers of the batches that it copies.
     default Optional<List<ProducerTable.Entry>> producersAt(Offset offset) {
         return Optional.empty();
+    }
+
+    /// Forgotten producers stay forgotten. Open transactions are left out: their earlier records are gone, and
+    /// compaction may have dropped the markers that would end them.
+    private static List<ProducerTable.Entry> ofDeletedRecords(PartitionLog log, Offset end) throws IOException {
+        var live = log.producers().stream().map(ProducerTable.Entry::producerId).collect(Collectors.toSet());
+        if (live.isEmpty()) {
+            return List.of();
+        }
+        return log.producersAt(end).stream()
+                .filter(producer -> live.contains(producer.producerId()))
+                .map(ProducerTable.Entry::withoutTransaction)
+                .toList();
     }
 
     static LogOutline of(PartitionLog log) {
@@ -117,7 +131,10 @@ public interface LogOutline {
             @Override
             public Optional<List<ProducerTable.Entry>> producersAt(Offset offset) {
                 try {
-                    return log.tier().isEnabled() ? Optional.of(log.producersAt(offset)) : Optional.empty();
+                    if (log.tier().isEnabled()) {
+                        return Optional.of(log.producersAt(offset));
+                    }
+                    return offset.equals(Offset.ZERO) ? Optional.empty() : Optional.of(ofDeletedRecords(log, offset));
                 } catch (IOException e) {
                     // The log has reported the damage. A damaged leader needs a second replica more than ever.
                     return Optional.empty();

@@ -4,9 +4,7 @@ import io.weirlog.common.Durability;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.log.RepeatedBatches;
 import io.weirlog.log.storage.SystemLimitException;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendPlan;
@@ -145,32 +143,25 @@ final class LeaderAppends {
             command.refuse(new AppendRefusal.Overloaded(OPEN_FILES)); // As its first coming in this turn.
             return;
         }
-        var reused = repeated.first().flatMap(place -> reuse(command, place.baseOffset()));
-        command.batch().close();
-        var first = repeated.first()
-                .map(place -> new AppendResult.First(
-                        place.baseOffset(),
-                        log.epochAt(place.baseOffset()).orElse(leader.epoch()),
-                        place.timestampMillis()));
+        Optional<AppendResult.Repeated> answer;
+        try (var _ = command.batch()) {
+            answer = repeated.answer(log, leader.epoch(), durability);
+        }
+        if (answer.isEmpty()) {
+            command.complete(new AppendResult.Unknown(
+                    AppendResult.UnknownCause.TIMED_OUT,
+                    "its sequence was used before, and the broker is busy comparing another large batch"));
+            return;
+        }
         if (awaitingLocal.isFull() || awaitingHighWatermark.isFull()) {
             command.complete(new AppendResult.Unknown(
                     AppendResult.UnknownCause.TIMED_OUT,
                     "it was appended before, but too many appends wait for an acknowledgement to wait for this one"));
             return;
         }
-        await(command, repeated.end(), new AppendResult.Repeated(first, command.offsetCount(), 0, durability, reused));
+        await(command, repeated.end(), answer.get());
         awaitingLocal.completeUpTo(leader.localEnd(), 1);
         awaitingHighWatermark.completeUpTo(leader.highWatermark(), leader.inSyncCount());
-    }
-
-    private Optional<AppendResult.Reused> reuse(AppendCommand command, Offset first) {
-        var batch = command.batch().buffer();
-        if (command.imported() || !RepeatedBatches.differ(log, first, batch)) {
-            return Optional.empty();
-        }
-        var header = RecordBatch.of(batch);
-        return Optional.of(
-                new AppendResult.Reused(header.baseSequence(), log.admission().nextSequence(header.producerId())));
     }
 
     /// False if that failed: then the partition has stopped.

@@ -51,6 +51,8 @@ public enum Bug {
     REPEATED_BATCH_TAKEN_FOR_SAFE,
     /// P2: what was cut from a log stays among what its producers have sent.
     PRODUCERS_NOT_CUT,
+    /// P2: after a restart a log knows only the last batch of each producer.
+    ONE_BATCH_IN_SNAPSHOT,
     /// C3: a replica that was away while tombstones were dropped goes on from where its log ended.
     DROPPED_DELETES_NOT_NOTED,
     /// R4: a copy of a compacted log notes epochs too late, and vouches for what was never committed.

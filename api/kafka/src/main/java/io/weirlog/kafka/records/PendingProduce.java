@@ -112,6 +112,17 @@ final class PendingProduce {
                 case AppendResult.NotAppended(AppendRefusal.ByBroker refusal) -> refused(refusal);
                 case AppendResult.Appended appended ->
                     appended(appended.baseOffset().value(), appended.appendTimeMillis());
+                case AppendResult.Repeated repeated
+                when repeated.reused().isPresent() -> {
+                    failed(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+                    response.setErrorMessage("the producer has used this sequence for other records");
+                }
+                // A success could lose the batch, and a refusal would bring it back under a new epoch.
+                case AppendResult.Repeated repeated
+                when repeated.uncertain() -> {
+                    failed(Errors.REQUEST_TIMED_OUT);
+                    response.setErrorMessage("the log no longer shows whether this batch was appended");
+                }
                 case AppendResult.Repeated repeated ->
                     repeated.first()
                             .ifPresentOrElse(

@@ -16,6 +16,7 @@ import io.weirlog.internal.v1.FollowRefusal;
 import io.weirlog.internal.v1.FollowRefused;
 import io.weirlog.internal.v1.FollowResponse;
 import io.weirlog.internal.v1.FollowStartOver;
+import io.weirlog.log.EarlierBatches;
 import io.weirlog.log.ProducerSnapshot;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.replication.core.LeaderMessage;
@@ -109,6 +110,10 @@ final class FollowResponses {
                         .setSession(session.value())
                         .setProgress(progress(progress))
                         .setDroppedDeletesEnd(droppedDeletesEnd.value())
+                        .setEarlierBatches(producers
+                                .flatMap(EarlierBatches::encode)
+                                .map(ByteString::copyFrom)
+                                .orElse(ByteString.EMPTY))
                         .setProducers(producers
                                 .map(ProducerSnapshot::encode)
                                 .map(ByteString::copyFrom)
@@ -183,7 +188,7 @@ final class FollowResponses {
                                 said.hasDroppedDeletesEnd()
                                         ? FollowRequests.offset(said.getDroppedDeletesEnd())
                                         : progress.highWatermark(),
-                                producers(said.getProducers())));
+                                producers(said.getProducers(), said.getEarlierBatches())));
             }
             case DIVERGED -> {
                 var said = response.getDiverged();
@@ -238,8 +243,13 @@ final class FollowResponses {
         };
     }
 
-    private static Optional<List<ProducerTable.Entry>> producers(ByteString snapshot) throws Malformed {
+    private static Optional<List<ProducerTable.Entry>> producers(ByteString snapshot, ByteString earlier)
+            throws Malformed {
         var producers = ProducerSnapshot.decode(snapshot.asReadOnlyByteBuffer().slice());
+        if (!earlier.isEmpty()) {
+            producers = producers.flatMap(entries ->
+                    EarlierBatches.addTo(entries, earlier.asReadOnlyByteBuffer().slice()));
+        }
         if (producers.isEmpty() && !snapshot.isEmpty()) {
             throw new Malformed("a damaged snapshot of producers");
         }

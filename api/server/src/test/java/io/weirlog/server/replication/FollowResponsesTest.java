@@ -31,9 +31,13 @@ class FollowResponsesTest {
         var last = new ProducerTable.Appended(4, 5, 10, 11, 99);
         var producer =
                 new ProducerTable.Entry(7, (short) 1, Optional.of(last), 99, OptionalInt.of(2), OptionalLong.of(8));
+        var withEarlier = producer.withEarlier(List.of(new ProducerTable.Appended(1, 3, 2, 4, 98)));
         var progress = new LeaderMessage.Progress(new Offset(20), Offset.ZERO);
         for (var producers : List.<Optional<List<ProducerTable.Entry>>>of(
-                Optional.empty(), Optional.of(List.of()), Optional.of(List.of(producer)))) {
+                Optional.empty(),
+                Optional.of(List.of()),
+                Optional.of(List.of(producer)),
+                Optional.of(List.of(withEarlier)))) {
             var accepted = new LeaderMessage.Accepted(new StreamSession(3), progress, Offset.ZERO, producers);
             var encoded =
                     responses.encode(List.of(new ToFollower.Say(ID, accepted))).getFirst();
