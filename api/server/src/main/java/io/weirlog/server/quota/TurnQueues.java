@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. A request that finds neither a debt nor a queue takes no lock.
 final class TurnQueues {
+    private static final String TASK = "quota-turns";
     /// Many small requests go on together. What an account saves up meanwhile is not lost.
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
     /// A debt may shrink when an estimate is corrected, and a queue stays in memory until its next check.
@@ -162,8 +163,9 @@ final class TurnQueues {
         var queue = queues.get(rate);
         if (queue == null) {
             queue = new Queue();
-            queues.put(rate, queue);
+            // A queue without a check would block its account for good, so the check comes first.
             checkLater(rate, queue);
+            queues.put(rate, queue);
         }
         queue.add(waiter);
     }
@@ -182,7 +184,7 @@ final class TurnQueues {
         long pauseNanos = Math.clamp(rate.charge(nanoTime.getAsLong(), 0), PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         try {
             var step = Scheduler.step(
-                    "quota-turns", () -> check(rate, queue).forEach(this::proceed), () -> checkLater(rate, queue));
+                    TASK, () -> check(rate, queue).forEach(this::proceedOrGrant), () -> checkLater(rate, queue));
             var _ = waiting.timer().schedule(step, pauseNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             // The node is stopping, and ends its calls and connections.
@@ -193,7 +195,7 @@ final class TurnQueues {
     void refunded(Rate rate) {
         var queue = queues.get(rate);
         if (queue != null) {
-            release(rate, queue).forEach(this::proceed);
+            release(rate, queue).forEach(this::proceedOrGrant);
         }
     }
 
@@ -220,12 +222,21 @@ final class TurnQueues {
         return released;
     }
 
+    /// No later check finds a waiter that has left its queue. After a failure it skips its remaining quotas.
+    private void proceedOrGrant(Waiter waiter) {
+        Scheduler.step(TASK, () -> proceed(waiter), () -> grant(waiter)).run();
+    }
+
     private void proceed(Waiter waiter) {
         var blocked = advance(waiter);
         if (blocked.isPresent()) {
             join(blocked.get(), waiter);
             return;
         }
+        grant(waiter);
+    }
+
+    private void grant(Waiter waiter) {
         try {
             waiting.executor().execute(() -> waiter.granted.complete(null));
         } catch (RejectedExecutionException _) {
@@ -243,6 +254,6 @@ final class TurnQueues {
             }
         }
         queues.clear();
-        all.forEach(this::proceed);
+        all.forEach(this::proceedOrGrant);
     }
 }
