@@ -52,6 +52,8 @@ final class SomeFindings {
         var partition = new PartitionName(topic, 7);
         return Stream.of(
                         cluster(topic, partition),
+                        Stream.of(Obstacle.values())
+                                .<Finding>map(why -> new HealFinding(BROKER, why, List.of(partition))),
                         partitions(partition, name),
                         quotas(topic, name),
                         groups(partition, name),
@@ -71,11 +73,6 @@ final class SomeFindings {
                 new ArchiveFinding.StoreFails(BROKER, "the bucket does not exist", Optional.empty()),
                 new ArchiveFinding.Behind(topic, 1, Duration.ofHours(1), ""),
                 new ArchiveFinding.CheckpointOverdue(BROKER, Duration.ofHours(1)),
-                new HealFinding(BROKER, Obstacle.TOO_FEW_RACKS, List.of(new PartitionName("orders", 0))),
-                new HealFinding(BROKER, Obstacle.NO_SPACE, List.of(new PartitionName("orders", 0))),
-                new HealFinding(BROKER, Obstacle.NO_SOURCE, List.of(new PartitionName("orders", 0))),
-                new HealFinding(BROKER, Obstacle.ADDED_REPLICA_AWAY, List.of(new PartitionName("orders", 0))),
-                new HealFinding(BROKER, Obstacle.HALF_FENCED, List.of(new PartitionName("orders", 0))),
                 new SetupFinding.Underused(BROKER, 0, 9, true),
                 new SetupFinding.Underused(BROKER, 0, 9, false),
                 new SetupFinding.ListenerMissing(BROKER, "kafka.port", List.of(BROKER)),

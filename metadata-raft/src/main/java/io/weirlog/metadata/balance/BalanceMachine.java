@@ -57,6 +57,9 @@ public final class BalanceMachine {
     /// The brokers that the active automatic rebalance empties.
     private final Durations<BrokerId> emptying = new Durations<>();
 
+    /// A dead broker that returns must open its logs, and the others of the same outage may be about to follow.
+    private long recoveringUntilMillis = Long.MIN_VALUE;
+
     private long overruledUntilMillis = Long.MIN_VALUE;
     private @Nullable RebalanceRun run;
     private boolean triggered;
@@ -129,8 +132,13 @@ public final class BalanceMachine {
         }
         var missing = new ArrayList<>(
                 brokers(now, broker -> broker.fenced() || broker.draining() || silent.contains(broker.id())));
+        var unfenced = brokers(now, broker -> !broker.fenced());
+        if (fenced.since(now.millis() - now.settings().deadBrokerMillis()).stream()
+                .anyMatch(unfenced::contains)) {
+            recoveringUntilMillis = now.millis() + now.settings().patienceMillis();
+        }
         fenced.update(brokers(now, BrokerImage::fenced), now.millis());
-        present.update(brokers(now, broker -> !broker.fenced()), now.millis());
+        present.update(unfenced, now.millis());
         away.update(missing, now.millis());
         missing.removeAll(away.since(now.millis() - now.settings().patienceMillis()));
         return missing;
@@ -152,20 +160,27 @@ public final class BalanceMachine {
             nextWatchMillis = now.millis()
                     + (overruled ? AFTER_CANCEL_MILLIS : now.settings().patienceMillis());
             overruledUntilMillis = overruled ? nextWatchMillis : Long.MIN_VALUE;
+            if (overruled) {
+                attempted = List.of();
+            }
         }
-        emptying.update(active(now.image()).isPresent() ? removedAutomatically(now) : List.of(), now.millis());
+        emptying.update(active(now.image()).isPresent() ? removedAutomatically(now.image()) : List.of(), now.millis());
         attempted =
                 attempted.stream().filter(fenced.since(now.millis())::contains).toList();
     }
 
-    private static List<BrokerId> removedAutomatically(Input now) {
-        return now.image()
+    /// Returns the brokers that the latest rebalance took for dead, and that are fenced now.
+    static List<BrokerId> removedAutomatically(MetadataImage image) {
+        return image
                 .state()
                 .rebalance()
                 .map(RebalanceImage::goal)
                 .filter(RebalanceImage.Goal::isAutomatic)
                 .map(RebalanceImage.Goal::removed)
-                .orElseGet(List::of);
+                .orElseGet(List::of)
+                .stream()
+                .filter(id -> image.broker(id).filter(BrokerImage::fenced).isPresent())
+                .toList();
     }
 
     /// A rebalance empties a dead broker if nothing is in its way, because it shows its progress, adapts its pace and
@@ -175,13 +190,13 @@ public final class BalanceMachine {
     private boolean heal(Input now, List<Effect> effects, List<Placement> placements) {
         long timeoutAgoMillis = now.millis() - now.settings().deadBrokerMillis();
         boolean free = active(now.image()).isEmpty() && now.millis() >= overruledUntilMillis;
-        var reserved = new ArrayList<>(free ? List.<BrokerId>of() : removedAutomatically(now));
+        var reserved = new ArrayList<>(free ? List.<BrokerId>of() : removedAutomatically(now.image()));
         reserved.removeAll(emptying.since(timeoutAgoMillis));
         var dead = fenced.since(timeoutAgoMillis).stream()
                 .filter(broker -> now.image().state().replicaCount(broker) > 0)
                 .toList();
         var overdue = healer.overdue(now, dead).stream()
-                .filter(replica -> !reserved.contains(replica.broker()))
+                .filter(replica -> now.millis() >= recoveringUntilMillis && !reserved.contains(replica.broker()))
                 .toList();
         var plan =
                 HealPlan.of(now.image(), now.survey(), overdue, now.settings().diskPercent());

@@ -1,8 +1,12 @@
 package io.weirlog.metadata.balance;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.RebalanceImage.Move;
+import io.weirlog.metadata.image.RebalanceImage.State;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -24,5 +28,26 @@ public record HealPlan(List<Move> moves, Map<ReplicaId, Obstacle> blocked) {
                 .collect(Collectors.groupingBy(
                         ReplicaId::partition, Collectors.mapping(ReplicaId::broker, Collectors.toSet())));
         return offline.isEmpty() ? NONE : new HealPlanner(image, survey, offline, diskPercent).plan();
+    }
+
+    /// Returns the blocked replicas, and those that wait because their broker's rebalance was paused or cancelled.
+    /// Only the controller knows when that wait ends, so it counts as over once a replacement is being copied.
+    public Map<ReplicaId, Obstacle> obstacles(MetadataImage image) {
+        var waiting = new HashSet<BrokerId>();
+        image.state()
+                .rebalance()
+                .filter(rebalance -> rebalance.state() == State.PAUSED || rebalance.state() == State.CANCELLED)
+                .ifPresent(_ -> waiting.addAll(BalanceMachine.removedAutomatically(image)));
+        ReplicaId.outOfSync(image)
+                .forEach(replica -> image.partition(replica.partition())
+                        .filter(partition -> partition.addingReplicas().contains(replica.broker()))
+                        .ifPresent(partition -> partition.removingReplicas().forEach(waiting::remove)));
+        var all = new LinkedHashMap<>(blocked);
+        for (var move : moves) {
+            move.removing().stream()
+                    .filter(waiting::contains)
+                    .forEach(broker -> all.put(new ReplicaId(move.partition(), broker), Obstacle.REBALANCE_STOPPED));
+        }
+        return all;
     }
 }

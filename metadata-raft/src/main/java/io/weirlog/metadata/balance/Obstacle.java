@@ -10,5 +10,7 @@ public enum Obstacle {
     /// The partition's reassignment has added a replica that is out of service and must stay for now.
     ADDED_REPLICA_AWAY,
     /// Half of the brokers are fenced. Copies would overload the rest.
-    HALF_FENCED
+    HALF_FENCED,
+    /// An operator has paused or cancelled the automatic rebalance that empties the replica's broker.
+    REBALANCE_STOPPED
 }

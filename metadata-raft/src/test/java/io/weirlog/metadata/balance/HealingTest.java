@@ -47,7 +47,7 @@ class HealingTest {
     private static void assertBlocked(ModelCluster cluster, int replicas, Obstacle obstacle) {
         assertEquals(
                 Collections.nCopies(replicas, obstacle),
-                List.copyOf(cluster.healPlan().blocked().values()));
+                List.copyOf(cluster.healPlan().obstacles(cluster.image()).values()));
     }
 
     @Test
@@ -192,6 +192,47 @@ class HealingTest {
             cluster.run(TIMEOUT);
             assertEquals(state == State.PAUSED ? 0 : 30, cluster.replicas().getFirst());
         }
+    }
+
+    private static ModelCluster cancelled() {
+        var cluster = new ModelCluster(0, 3, 1);
+        cluster.auto = true;
+        cluster.copyPercent = 0;
+        kill(cluster, 1);
+        cluster.request(new RebalanceRequest.ChangeState(State.CANCELLED));
+        cluster.run(1);
+        return cluster;
+    }
+
+    @Test
+    void aCancelledRebalanceIsNamedAndStartsAgainAfterAnHour() {
+        var cluster = cancelled();
+        assertBlocked(cluster, 30, Obstacle.REBALANCE_STOPPED);
+        cluster.roundMillis = 3_600_000;
+        cluster.run(1);
+        assertEquals(State.RUNNING, cluster.rebalance().state());
+        assertBlocked(cluster, 0, Obstacle.REBALANCE_STOPPED);
+    }
+
+    @Test
+    void aCancelDoesNotCoverTheFailedDiskOfABrokerThatIsBack() {
+        var cluster = cancelled();
+        cluster.copyPercent = 100;
+        cluster.closed.addAll(cluster.dropOut(1));
+        cluster.run(TIMEOUT + 5);
+        assertEquals(List.of(0, 30, 30, 30), cluster.replicas());
+    }
+
+    @Test
+    void afterALongOutageBrokersGetTimeToStartAndToOpenTheirLogs() {
+        var cluster = paused(1);
+        kill(cluster, 1, 2);
+        cluster.closed.addAll(cluster.dropOut(1));
+        cluster.run(TIMEOUT - 1);
+        assertEquals(0, cluster.healed.size());
+        cluster.closed.clear();
+        cluster.run(8);
+        assertEquals(List.of(30, 0, 30, 30), cluster.replicas());
     }
 
     /// [ModelCluster] checks the safety of each step.

@@ -7,16 +7,19 @@ import io.weirlog.metadata.balance.ReplicaId;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.config.LiveConfig;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Finds the offline replicas that `balance.auto` cannot replace. Any broker can tell, because it makes the same plan
 /// as the active controller. The lock lets requests share a survey, which lists all replicas of the cluster.
 public final class HealObstacles {
+    private static final Logger LOG = LoggerFactory.getLogger(HealObstacles.class);
     private static final long REUSE_MILLIS_MAX = 10_000;
 
     private final BalanceCalls brokers;
@@ -32,18 +35,20 @@ public final class HealObstacles {
         this.executor = executor;
     }
 
-    /// Asks no broker unless a replica is overdue.
+    /// Asks no broker unless a replica is overdue. The result is empty after a failure, so health reports the rest.
     ///
-    /// @param outOfSyncSince whether a replica has been out of sync since that time, or longer
+    /// @param times supplies a test of whether a replica has been out of sync since a time. It may be costly
     public synchronized CompletableFuture<Map<ReplicaId, Obstacle>> find(
-            MetadataImage image, BiPredicate<ReplicaId, Instant> outOfSyncSince) {
+            MetadataImage image, Supplier<BiPredicate<ReplicaId, Instant>> times) {
         var settings = Rebalancer.settings(config);
+        if (!settings.auto() || !image.state().has(Feature.REBALANCING)) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        var outOfSyncSince = times.get();
         var due = Instant.now().minusMillis(settings.deadBrokerMillis());
-        var overdue = settings.auto() && image.state().has(Feature.REBALANCING)
-                ? ReplicaId.outOfSync(image)
-                        .filter(replica -> outOfSyncSince.test(replica, due))
-                        .toList()
-                : List.<ReplicaId>of();
+        var overdue = ReplicaId.outOfSync(image)
+                .filter(replica -> outOfSyncSince.test(replica, due))
+                .toList();
         if (overdue.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
@@ -51,9 +56,13 @@ public final class HealObstacles {
             reusedUntilNanos = System.nanoTime()
                     + TimeUnit.MILLISECONDS.toNanos(Math.min(REUSE_MILLIS_MAX, settings.surveyMillis()));
             last = CompletableFuture.supplyAsync(
-                    () -> HealPlan.of(image, brokers.survey(image, _ -> true), overdue, settings.diskPercent())
-                            .blocked(),
-                    executor);
+                            () -> HealPlan.of(image, brokers.survey(image, _ -> true), overdue, settings.diskPercent())
+                                    .obstacles(image),
+                            executor)
+                    .exceptionally(failure -> {
+                        LOG.warn("the search for replicas that cannot be replaced has failed", failure);
+                        return Map.of();
+                    });
         }
         return last.copy();
     }

@@ -42,6 +42,14 @@ final class HealWords {
                         "A running reassignment has added a replica that is offline now, and may be needed.",
                         "Bring that replica back, or cancel the reassignment to give it up.",
                         Commands.line("topic reassign", List.of(topic), "--status"));
+            case REBALANCE_STOPPED ->
+                text(
+                        finding,
+                        "The rebalance that empties the broker was paused or cancelled. Replacements wait for an hour"
+                                + " after a cancel, and for up to balance.dead.broker.timeout after a pause.",
+                        "Start the broker, resume the rebalance, or start one with `weirlog cluster rebalance --remove "
+                                + finding.broker() + "`.",
+                        Commands.line("cluster rebalance", List.of(), "--status"));
             case HALF_FENCED ->
                 text(
                         finding,

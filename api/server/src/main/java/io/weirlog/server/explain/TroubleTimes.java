@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,8 @@ public final class TroubleTimes implements MetadataListener {
 
         public Known {
             fenced = Map.copyOf(fenced);
-            partitions = Map.copyOf(partitions);
+            // Map.copyOf takes quadratic time for the partitions of a dead broker.
+            partitions = Collections.unmodifiableMap(new HashMap<>(partitions));
             registrations = Map.copyOf(registrations);
         }
 

@@ -36,7 +36,7 @@ public record Snapshots(
     ///
     /// @param partitions that brokers are asked about, as many as [BrokerReports] takes
     CompletableFuture<Snapshot> take(Collection<TopicPartition> partitions) {
-        var unhealed = healing.find(topics.image(), times.known()::isOutOfSyncSince);
+        var unhealed = healing.find(topics.image(), () -> times.known()::isOutOfSyncSince);
         return voters.get()
                 .thenCombine(unhealed, (quorum, _) -> quorum)
                 .thenCombine(
