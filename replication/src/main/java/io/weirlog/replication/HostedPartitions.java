@@ -2,6 +2,7 @@ package io.weirlog.replication;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.directory.Placement;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
@@ -78,6 +79,11 @@ public final class HostedPartitions {
 
     Map<TopicPartition, PartitionHost> byId() {
         return Collections.unmodifiableMap(hosts);
+    }
+
+    /// The partition's open log, if it is in service or only waits for room on its disk.
+    public Optional<PartitionLog> soundLog(TopicPartition id) {
+        return find(id).flatMap(PartitionHost::soundLog);
     }
 
     /// What each partition shows to readers.

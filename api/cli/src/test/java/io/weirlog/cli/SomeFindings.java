@@ -98,7 +98,7 @@ final class SomeFindings {
         var since = Instant.EPOCH;
         return Stream.of(
                 new PartitionFinding.NoLeader(
-                        partition, Optional.empty(), List.of(BROKER), List.of(), Optional.of(BROKER)),
+                        partition, Optional.empty(), List.of(BROKER), List.of(BROKER), List.of(), Optional.of(BROKER)),
                 new PartitionFinding.Damaged(
                         partition,
                         BROKER,

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.weirlog.common.Durability;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
@@ -38,7 +39,7 @@ final class MetadataWatch {
                     if (isOfEligibleReplica(partition)) {
                         world.count("election of an eligible replica outside of the in-sync set");
                     }
-                    if (!election.clean()) {
+                    if (!election.clean() && mayLoseRecords(partition)) {
                         cluster.oracle.replicas.uncleanElection(
                                 new TopicPartition(ClusterSim.TOPIC, partition.partition()), partition.leaderEpoch());
                     }
@@ -81,14 +82,25 @@ final class MetadataWatch {
                 changes[partition]);
     }
 
+    /// Without the topic's consent, an election may lose only what a power failure took from all complete replicas.
+    private boolean mayLoseRecords(PartitionImage after) {
+        return cluster.plan.unclean()
+                || (cluster.plan.durability() == Durability.PAGE_CACHE && cluster.isLeftWithoutReplicas(before(after)));
+    }
+
     private boolean isOfEligibleReplica(PartitionImage after) {
-        var before = cluster.metadata
+        return after.leader()
+                .filter(before(after).eligibleLeaderReplicas()::contains)
+                .isPresent();
+    }
+
+    private PartitionImage before(PartitionImage after) {
+        return cluster.metadata
                 .before()
                 .topics()
                 .byId(ClusterSim.TOPIC)
                 .orElseThrow()
                 .partitions()
                 .get(after.partition());
-        return after.leader().filter(before.eligibleLeaderReplicas()::contains).isPresent();
     }
 }

@@ -38,6 +38,9 @@ final class SimController {
     void start() {
         followRole();
         step(new Event.Tick(nowMillis()));
+        if (active) {
+            tasks.elector().ifPresent(elector -> tasks.after(0, elector::tick));
+        }
         cluster.world.after(TICK_MICROS, this::start);
     }
 
@@ -109,6 +112,9 @@ final class SimController {
             switch (effect) {
                 case Effect.Answer _ -> {} // Brokers look into the metadata.
                 case Effect.EndLife(var stream, var _) -> cluster.world.after(0, () -> restart(stream));
+                case Effect.Propose propose
+                when tasks.elector().filter(elector -> elector.defers(propose)).isPresent() ->
+                    step(new Event.ProposalEnded(propose.broker()));
                 case Effect.Propose propose -> propose(command(propose), List.of(propose.broker()));
                 case Effect.FenceTogether(var lives) -> {
                     cluster.world.count(lives.size() == 1 ? "broker fenced" : "brokers fenced together");

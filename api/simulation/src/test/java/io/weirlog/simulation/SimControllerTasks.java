@@ -1,5 +1,9 @@
 package io.weirlog.simulation;
 
+import java.util.Optional;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.controller.LogElector;
+import io.weirlog.server.status.LogReports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumRole;
@@ -31,6 +35,8 @@ final class SimControllerTasks extends SimHost {
     final SimFeed feed;
     final LiveConfig config;
 
+ private Optional<LogElector> elector = Optional.empty();
+
     SimControllerTasks(ClusterSim cluster, Supplier<QuorumRole> role) {
         super(cluster, "controller");
         feed = new SimFeed(this, cluster.metadata, random(), 0);
@@ -45,6 +51,17 @@ final class SimControllerTasks extends SimHost {
         var _ = config.follow(feed);
         var _ = new InternalTopicMaintenance(role, this::submit, feed, TOPIC_CHECK_INTERVAL);
         var _ = new Rebalancer(role, this::submitBalancing, feed, brokers, config);
+        elector = Optional.of(new LogElector(
+                cluster.plan.sessionMillis(),
+                () -> MetadataImage.of(cluster.metadata.latest()),
+                new LogReports(identity, connections, this::spawn)::of,
+                command -> submit(CommandCodec.encode(command)),
+                cluster.world::nowMillis));
+    }
+
+    /// Empty until this process has started.
+    Optional<LogElector> elector() {
+        return elector;
     }
 
     boolean hasMaintenance() {

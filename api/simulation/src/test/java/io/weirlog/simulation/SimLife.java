@@ -322,6 +322,7 @@ final class SimLife extends SimHost {
                 Optional.of(partitions().disks().pageCacheId(node.bootId())),
                 broker().generations(),
                 OptionalLong.of(feed.image().index()));
+        cluster.controller.tasks.elector().ifPresent(elector -> elector.registers(command));
         var _ = client().propose(command).whenComplete((reply, failure) -> {
             if (reply instanceof MetadataReply.BrokerRegistered(var registered, var index)) {
                 registered(registered, index);

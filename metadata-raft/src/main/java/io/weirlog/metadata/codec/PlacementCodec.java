@@ -36,6 +36,10 @@ final class PlacementCodec {
             if (candidate != null) {
                 record.putCandidates(i, candidate.value());
             }
+            var epoch = command.comparedAt().get(command.partitions().get(i));
+            if (epoch != null) {
+                record.putComparedAt(i, epoch);
+            }
         }
         return record.build();
     }
@@ -54,8 +58,18 @@ final class PlacementCodec {
             }
             candidates.put(partitions.get(position), Fields.brokerId(candidate.getValue()));
         }
+        var comparedAt = new HashMap<TopicPartition, Long>();
+        for (int i = 0; i < partitions.size(); i++) {
+            if (record.containsComparedAt(i)) {
+                comparedAt.put(partitions.get(i), record.getComparedAtOrThrow(i));
+            }
+        }
         return new ElectLeaders(
-                requestId, record.getUnclean() ? ElectionKind.UNCLEAN : ElectionKind.PREFERRED, partitions, candidates);
+                requestId,
+                record.getUnclean() ? ElectionKind.UNCLEAN : ElectionKind.PREFERRED,
+                partitions,
+                candidates,
+                comparedAt);
     }
 
     static AlterReassignmentsRecord encoded(AlterReassignments command) {

@@ -158,15 +158,27 @@ public sealed interface MetadataCommand {
     /// @param partitions at most `MetadataLimits.ELECTIONS_PER_COMMAND_MAX`
     /// @param candidates who is to lead a partition after an unclean election, by a look at the logs of its
     ///     replicas; for a partition without one, the machine takes the first replica that is there
+    /// @param comparedAt the partition epochs at which the logs were compared; a partition that has changed
+    ///     since stays as it is
     record ElectLeaders(
             RequestId requestId,
             ElectionKind kind,
             List<TopicPartition> partitions,
-            Map<TopicPartition, BrokerId> candidates)
+            Map<TopicPartition, BrokerId> candidates,
+            Map<TopicPartition, Long> comparedAt)
             implements MetadataCommand {
         public ElectLeaders {
             partitions = List.copyOf(partitions);
             candidates = Map.copyOf(candidates);
+            comparedAt = Map.copyOf(comparedAt);
+        }
+
+        public ElectLeaders(
+                RequestId requestId,
+                ElectionKind kind,
+                List<TopicPartition> partitions,
+                Map<TopicPartition, BrokerId> candidates) {
+            this(requestId, kind, partitions, candidates, Map.of());
         }
 
         public ElectLeaders(RequestId requestId, ElectionKind kind, List<TopicPartition> partitions) {

@@ -40,7 +40,9 @@ final class ElectionRules {
             var candidate = current.has(Feature.ELECTIONS_NAME_CANDIDATES)
                     ? Optional.ofNullable(command.candidates().get(partition))
                     : Optional.<BrokerId>empty();
-            var verdict = decide(current, command.kind(), partition, candidate);
+            var verdict = isOutdated(current, command, partition)
+                    ? Result.unchanged(ElectionResult.NOT_AVAILABLE)
+                    : decide(current, command.kind(), partition, candidate);
             results.add(verdict.result());
             if (verdict.event().isPresent()) {
                 current = current.evolve(verdict.event().get());
@@ -48,6 +50,17 @@ final class ElectionRules {
             }
         }
         return new Decision(events, new MetadataReply.LeadersElected(results, state.index()));
+    }
+
+    private static boolean isOutdated(MetadataState state, ElectLeaders command, TopicPartition id) {
+        var comparedAt = command.comparedAt().get(id);
+        return comparedAt != null
+                && state.has(Feature.ELECTIONS_COMPARE_LOGS)
+                && state.topics()
+                        .byId(id.topicId())
+                        .flatMap(topic -> topic.partition(id.partition()))
+                        .filter(partition -> partition.partitionEpoch() != comparedAt)
+                        .isPresent();
     }
 
     private static Result decide(

@@ -86,7 +86,11 @@ public enum Feature {
 
     /// The metadata keep the ids of the topics that were deleted last (M3).
     DELETED_TOPICS_ARE_REMEMBERED(
-            3, "A broker that was away when a topic was deleted deletes the topic's logs when it returns.");
+            3, "A broker that was away when a topic was deleted deletes the topic's logs when it returns."),
+    /// The machine leaves the unclean elections that a topic allows to the active controller, which sees the logs. An
+    /// election can name the partition epoch for which they were compared.
+    ELECTIONS_COMPARE_LOGS(
+            4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

@@ -96,6 +96,10 @@ final class IsrRules {
         // The records of one that has failed may come back with it: that is no reason for an unclean election (R12),
         // which might choose the very same one.
         boolean unclean = after.inSyncReplicas().contains(replica)
+                || (before.leader().isPresent()
+                        && after.leader().isEmpty()
+                        && state.has(Feature.ELECTIONS_COMPARE_LOGS)
+                        && ReplicationRules.of(state, topic).unclean())
                 || event.flatMap(MetadataEvent.PartitionChanged::election)
                         .filter(election -> !election.clean())
                         .isPresent();

@@ -22,6 +22,8 @@ import java.util.function.Predicate;
 /// | other settled replicas, unclean allowed | the first of those         | none            | that one         |
 /// | other replicas only, or none          | the last that were in sync   | see below       | nobody           |
 ///
+/// With [Feature#ELECTIONS_COMPARE_LOGS] the active controller decides the third case if there are several replicas.
+///
 /// Complete replicas hold all that was acknowledged: those in sync and those eligible. While the in-sync set is
 /// at least the configured minimum, nobody else is eligible; below it nothing more is acknowledged to those
 /// that wait for all, so every complete replica outside the set stays eligible (R11, KIP-966).
@@ -185,7 +187,9 @@ final class PartitionChange {
             return candidate.filter(layout.replicas()::contains).filter(state::isLive);
         }
         boolean atAnyPrice = reason == ElectionReason.UNCLEAN;
-        var chosen = atAnyPrice || rules.unclean()
+        boolean needsLogs =
+                state.has(Feature.ELECTIONS_COMPARE_LOGS) && layout.replicas().size() > 1;
+        var chosen = atAnyPrice || (rules.unclean() && !needsLogs)
                 ? LeaderChooser.choose(state, layout.settled())
                 : Optional.<BrokerId>empty();
         return chosen.isEmpty() && atAnyPrice ? LeaderChooser.choose(state, layout.replicas()) : chosen;

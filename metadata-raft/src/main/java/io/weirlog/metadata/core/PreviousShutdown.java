@@ -4,7 +4,7 @@ import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
 import io.weirlog.metadata.image.BrokerImage;
 
 /// The way a broker's previous run ended. It determines what the broker's replicas may have lost (R10).
-enum PreviousShutdown {
+public enum PreviousShutdown {
     /// Nothing that was written is gone: everything was flushed, or the machine went on and kept what was not.
     CLEAN,
     /// What had not been synced may be gone.
@@ -15,7 +15,7 @@ enum PreviousShutdown {
     /// None of the directories it had its logs in is there any more.
     WIPED;
 
-    static PreviousShutdown of(MetadataState state, BrokerImage former, RegisterBroker next) {
+    public static PreviousShutdown of(MetadataState state, BrokerImage former, RegisterBroker next) {
         var before = former.directories();
         if (!before.isEmpty() && before.stream().noneMatch(next.directories()::contains)) {
             return WIPED;

@@ -123,6 +123,11 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return published.current();
     }
 
+    /// See `HostedPartitions.soundLog`.
+    public Optional<PartitionLog> soundLog() {
+        return view() instanceof PartitionView.Failed failed && !failed.awaitsRoom() ? Optional.empty() : log.current();
+    }
+
     /// The last one known, also while the view shows none.
     public Offset highWatermark() {
         return published.highWatermark();

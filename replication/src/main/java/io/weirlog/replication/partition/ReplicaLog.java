@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
 
 /// A partition's log while it is open, and its syncs: those that the role asks for, and those that nobody waits for.
 ///
-/// For the owner thread.
+/// For the owner thread, but for [#current] and [#formerEnd].
 final class ReplicaLog {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLog.class);
 
     private final PartitionContext host;
     private final SyncScheduler syncer;
-    private @Nullable PartitionLog log;
+    private volatile @Nullable PartitionLog log;
     private SyncScheduler.@Nullable Ticket syncTicket;
     private FlushPolicy flushes = new FlushPolicy(Offset.ZERO);
     /// It could not be done because no file could be opened, until the next tick.

@@ -111,6 +111,13 @@ final class RoleManager implements RoleContext {
         published.publish(new PartitionView.Following(
                 assignment.leader(), assignment.leaderEpoch(), published.highWatermark(), openLog));
         follow(openLog);
+        if (assignment.leader().isEmpty()
+                && !assignment.isComplete(services.self())
+                && assignment.logConfig().durability() == Durability.FSYNC
+                && openLog.syncedOffset().isBefore(openLog.logEndOffset())) {
+            // The controller prefers this log to a shorter complete one only if it is durable.
+            log.requestSync();
+        }
     }
 
     /// Begins to follow, if another broker leads. The view stays as it is.

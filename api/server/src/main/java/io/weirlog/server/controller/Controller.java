@@ -60,6 +60,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final BrokerLiveness liveness;
     private final LeaderBalancer balancer;
     private final LateReplicas late;
+    private final LogElector elector;
     private final Map<Long, StreamObserver<HeartbeatResponse>> streams = new HashMap<>();
     /// In which this node is the active controller.
     private OptionalLong term = OptionalLong.empty();
@@ -71,10 +72,12 @@ public final class Controller implements Submitter, AutoCloseable {
             Submitter quorum,
             MetadataFeed feed,
             BrokerLiveness.Times times,
-            LeaderBalancer.Rules balance) {
+            LeaderBalancer.Rules balance,
+            LogElector.Logs logs) {
         this.role = role;
         this.quorum = quorum;
         this.feed = feed;
+        this.elector = new LogElector(times.sessionMillis(), feed::image, logs, this::attempt, Controller::nowMillis);
         this.former = new PreviousControllers(times.sessionMillis());
         this.liveness = new BrokerLiveness(times);
         this.balancer = new LeaderBalancer(balance);
@@ -183,8 +186,12 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     private Optional<MetadataReply> barrier(MetadataCommand.RegisterBroker register) {
-        return liveness.registrationBarrier(feed.image(), register.brokerId(), register.incarnation(), nowMillis())
-                .map(message -> new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, message));
+        var barrier =
+                liveness.registrationBarrier(feed.image(), register.brokerId(), register.incarnation(), nowMillis());
+        if (barrier.isEmpty() && term.isPresent()) {
+            elector.registers(register);
+        }
+        return barrier.map(message -> new MetadataReply.Rejected(RejectReason.BROKER_IN_SERVICE, message));
     }
 
     private Optional<MetadataReply> deferral(MetadataCommand.UnfenceBroker cancel) {
@@ -206,6 +213,9 @@ public final class Controller implements Submitter, AutoCloseable {
         followRole();
         step(new Event.Tick(nowMillis()));
         balance();
+        if (term.isPresent()) {
+            elector.tick();
+        }
     }
 
     /// Becomes what the quorum's member is.
@@ -259,6 +269,8 @@ public final class Controller implements Submitter, AutoCloseable {
                         end(answers);
                     }
                 }
+                case Effect.Propose propose
+                when elector.defers(propose) -> step(new Event.ProposalEnded(propose.broker()));
                 case Effect.Propose propose -> propose(propose);
                 case Effect.FenceTogether(var lives) ->
                     propose(

@@ -3,11 +3,12 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.status.BrokerReports;
-import io.weirlog.server.status.LogEnd;
+import io.weirlog.server.status.ReplicaReport;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -38,30 +39,32 @@ public final class LeaderlessPartitions {
         for (var id : partitions) {
             image.partition(id)
                     .filter(partition -> partition.leader().isEmpty())
-                    .flatMap(partition -> logs(id, partition, answers).stream().findFirst())
+                    .flatMap(partition ->
+                            answers.logs(id, partition.replicas()).stream().findFirst())
                     .ifPresent(log -> candidates.put(id, log.broker()));
         }
         return candidates;
     }
 
-    /// Replicas of these that are in service, and did not say how far their logs go.
+    /// The replicas of these that are in service, but did not answer or are still opening their logs.
     public static List<BrokerId> silentReplicas(
             MetadataImage image, Collection<TopicPartition> partitions, BrokerReports.Answers answers) {
-        return answers.silent().stream()
-                .filter(broker -> partitions.stream()
-                        .flatMap(id -> image.partition(id).stream())
-                        .anyMatch(partition -> partition.leader().isEmpty()
-                                && partition.replicas().contains(broker)))
+        return partitions.stream()
+                .flatMap(id -> image
+                        .partition(id)
+                        .filter(partition -> partition.leader().isEmpty())
+                        .stream()
+                        .flatMap(partition -> partition.replicas().stream())
+                        .filter(replica -> answers.silent().contains(replica) || isOpening(answers, replica, id)))
+                .distinct()
                 .toList();
     }
 
-    /// A replica that is still being added comes after all others: it may have hardly begun.
-    private static List<LogEnd> logs(TopicPartition id, PartitionImage partition, BrokerReports.Answers answers) {
-        return Stream.concat(
-                        answers.logs(id, partition.settledReplicas()).stream(),
-                        answers.logs(id, partition.addingReplicas()).stream())
-                .distinct()
-                .toList();
+    private static boolean isOpening(BrokerReports.Answers answers, BrokerId replica, TopicPartition id) {
+        return answers.replica(replica, id)
+                .flatMap(ReplicaReport::outage)
+                .filter(outage -> outage.end() == ReplicaReport.End.OPENING)
+                .isPresent();
     }
 
     /// Why the partition has no leader; empty if it has one.
@@ -70,13 +73,17 @@ public final class LeaderlessPartitions {
                 .partition(id)
                 .filter(partition -> partition.leader().isEmpty())
                 .flatMap(partition -> snapshot.name(id).map(name -> {
-                    var logs = logs(id, partition, snapshot.answers());
+                    var logs = snapshot.answers().logs(id, partition.replicas());
                     return new PartitionFinding.NoLeader(
                             name,
                             snapshot.times().leaderless(id),
                             Stream.concat(
                                             partition.inSyncReplicas().stream(),
                                             partition.eligibleLeaderReplicas().stream())
+                                    .toList(),
+                            partition.replicas().stream()
+                                    .filter(replica ->
+                                            logs.stream().map(LogEnd::broker).noneMatch(replica::equals))
                                     .toList(),
                             logs,
                             elected(snapshot.image(), partition, logs));
@@ -103,7 +110,8 @@ public final class LeaderlessPartitions {
             MetadataImage image, Collection<TopicPartition> partitions, BrokerReports.Answers answers) {
         for (var id : partitions) {
             var partition = image.partition(id).filter(found -> found.leader().isEmpty());
-            var logs = partition.map(found -> logs(id, found, answers)).orElse(List.of());
+            var logs =
+                    partition.map(found -> answers.logs(id, found.replicas())).orElse(List.of());
             var elected = partition.flatMap(found -> firstInService(image, found));
             var lacking = logs.stream()
                     .filter(log -> elected.equals(Optional.of(log.broker())))

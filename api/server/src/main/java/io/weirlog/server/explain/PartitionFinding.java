@@ -1,11 +1,11 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
-import io.weirlog.server.status.LogEnd;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +15,14 @@ public sealed interface PartitionFinding extends Finding {
     PartitionName partition();
 
     /// @param complete the replicas that are certain to have all its records; all are out of service
+    /// @param absent the replicas that reported no log: their broker is down or silent, or the log is offline
     /// @param logs of the replicas that are there, the most complete first
     /// @param elected whom an unclean election would take
     record NoLeader(
             PartitionName partition,
             Optional<Since> since,
             List<BrokerId> complete,
+            List<BrokerId> absent,
             List<LogEnd> logs,
             Optional<BrokerId> elected)
             implements PartitionFinding {}

@@ -1,9 +1,9 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.metrics.SlowestAppends.Slowest;
-import io.weirlog.server.status.LogEnd;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,19 +14,32 @@ import java.util.Optional;
 
 /// What is so with partitions, in words.
 public final class PartitionWords {
-    private static final String BRING_BACK =
-            "Restart the missing brokers. If they are permanently gone, run an unclean election, which loses the"
-                    + " records that only they have";
-
-    private static final String ONLY_BRING_BACK = "Restart the missing brokers. No other replica is available.";
-
     private PartitionWords() {}
 
     /// Returns one remedy for partitions of any topics. It names an election only if a replica could win it.
     public static String remedy(List<PartitionFinding.NoLeader> leaderless) {
-        return leaderless.stream().anyMatch(one -> one.elected().isPresent())
-                ? BRING_BACK + ": weirlog topic elect-leaders TOPIC --unclean"
-                : ONLY_BRING_BACK;
+        return advice(leaderless) + (canElect(leaderless) ? ": weirlog topic elect-leaders TOPIC --unclean" : ".");
+    }
+
+    private static boolean canElect(List<PartitionFinding.NoLeader> leaderless) {
+        return leaderless.stream().anyMatch(one -> one.elected().isPresent());
+    }
+
+    private static String advice(List<PartitionFinding.NoLeader> leaderless) {
+        var absent = leaderless.stream()
+                .flatMap(one -> one.absent().stream())
+                .distinct()
+                .sorted(Comparator.comparingInt(BrokerId::value))
+                .toList();
+        if (absent.isEmpty()) {
+            return "No replica is missing. If a broker runs on a wrong or older disk, restart it with the right one."
+                    + " Then run an unclean election, which chooses the most complete log";
+        }
+        return "Bring back the replicas on " + (absent.size() == 1 ? "broker " : "brokers ") + Words.names(absent)
+                + (canElect(leaderless)
+                        ? ". If they are permanently gone, run an unclean election, which loses the records that only"
+                                + " they have"
+                        : ". No other replica is available");
     }
 
     static FindingText of(PartitionFinding finding) {
@@ -69,7 +82,7 @@ public final class PartitionWords {
                 FindingKind.FINDING_KIND_NO_LEADER,
                 "Partition " + name + " is offline: it has no leader, so it cannot be written or read.",
                 reason(one) + (logs.isEmpty() ? "" : " Available replicas: " + String.join("; ", logs) + "."),
-                one.elected().isPresent() ? BRING_BACK + "." : ONLY_BRING_BACK,
+                advice(List.of(one)) + ".",
                 List.of(Commands.weirlog("topic describe", name.topic())),
                 about(name));
         return one.elected().isEmpty()
@@ -79,7 +92,7 @@ public final class PartitionWords {
                                 "topic elect-leaders",
                                 List.of(name.topic()),
                                 "--partition " + name.partition() + " --unclean"),
-                        "This loses the acknowledged records that only the missing brokers have.");
+                        "This loses the acknowledged records that the elected replica lacks.");
     }
 
     /// Why a partition has no leader.

@@ -41,6 +41,7 @@ import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.settings.LocalSettings;
 import io.weirlog.server.settings.SettingChecks;
+import io.weirlog.server.status.LogReports;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.QuorumServiceGrpc;
 import java.nio.file.Files;
@@ -149,7 +150,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                             liveness.sessionTimeoutMillis(),
                             liveness.brokenStreamGraceMillis(),
                             EAGER_HEARTBEAT_MILLIS),
-                    config.cluster().balance()));
+                    config.cluster().balance(),
+                    new LogReports(identity, connections, executor)::of));
             liveConfig.watch(now -> controller.reconfigure(now.cluster().balance()));
             own.complete(controller);
             resources.opened(new InternalTopicMaintenance(

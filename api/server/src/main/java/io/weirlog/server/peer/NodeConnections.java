@@ -66,7 +66,7 @@ public final class NodeConnections implements AutoCloseable {
 
     /// For a call to a broker that is in service. If an earlier call could not reach it, as while it started, this
     /// one waits for a new connection instead of failing like the last.
-    BrokerServiceGrpc.BrokerServiceBlockingStub brokerService(Endpoint broker, Duration waitMax) {
+    public BrokerServiceGrpc.BrokerServiceBlockingStub brokerService(Endpoint broker, Duration waitMax) {
         var channel = channel(broker);
         channel.resetConnectBackoff();
         return BrokerServiceGrpc.newBlockingStub(channel)

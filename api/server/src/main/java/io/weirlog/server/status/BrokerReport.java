@@ -3,6 +3,7 @@ package io.weirlog.server.status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ClientTroubles;
+import io.weirlog.metadata.controller.LogEnd;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

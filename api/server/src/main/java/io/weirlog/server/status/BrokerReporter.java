@@ -5,6 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.coordinator.Coordinators;
@@ -52,7 +53,7 @@ public final class BrokerReporter {
     BrokerReport of(Collection<TopicPartition> asked) {
         var logs = new HashMap<TopicPartition, LogEnd>();
         for (var id : asked) {
-            partitions.view(id).flatMap(BrokerReporter::log).ifPresent(log -> logs.put(id, end(log)));
+            partitions.hosted().soundLog(id).ifPresent(log -> logs.put(id, end(log)));
         }
         var since = new HashMap<String, Instant>();
         var full = new ArrayList<String>();
@@ -94,7 +95,12 @@ public final class BrokerReporter {
     }
 
     private LogEnd end(PartitionLog log) {
-        return new LogEnd(self, log.logStartOffset().value(), log.logEndOffset().value(), epochs(log));
+        return new LogEnd(
+                self,
+                log.logStartOffset().value(),
+                log.logEndOffset().value(),
+                log.syncedOffset().value(),
+                epochs(log));
     }
 
     private static List<LogEnd.EpochEnd> epochs(PartitionLog log) {

@@ -2,11 +2,13 @@ package io.weirlog.server.status;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.BrokerServiceGrpc.BrokerServiceBlockingStub;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
 import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.LogOutline;
 import io.weirlog.internal.v1.LogRef;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
@@ -77,12 +79,11 @@ public final class BrokerReports {
 
         /// The logs of a partition's replicas, the most complete first; of equal ones the preferred leader's.
         public List<LogEnd> logs(TopicPartition id, List<BrokerId> replicas) {
-            return replicas.stream()
+            return LogEnd.ranked(replicas.stream()
                     .flatMap(replica -> reports.stream()
                             .filter(report -> report.broker().equals(replica))
                             .flatMap(report -> Optional.ofNullable(report.logs().get(id)).stream()))
-                    .sorted(LogEnd.MOST_COMPLETE_FIRST)
-                    .toList();
+                    .toList());
         }
     }
 
@@ -91,12 +92,19 @@ public final class BrokerReports {
     /// @param logs at most [#LOGS_MAX] are asked for
     public CompletableFuture<Answers> ask(MetadataImage image, Collection<TopicPartition> logs) {
         var asked = logs.stream().limit(LOGS_MAX).toList();
-        return fanOut.ask(image, _ -> true, () -> own.of(asked), (service, broker) -> {
-                    var request = DescribeBrokerRequest.newBuilder().setCaller(identity.callerTo(broker));
-                    asked.forEach(id -> request.addLogs(ref(id)));
-                    return report(broker, service.describeBroker(request.build()));
-                })
+        return fanOut.ask(
+                        image,
+                        _ -> true,
+                        () -> own.of(asked),
+                        (service, broker) -> describe(identity, service, broker, asked))
                 .thenApply(answers -> new Answers(List.copyOf(answers.given().values()), answers.silent()));
+    }
+
+    static BrokerReport describe(
+            NodeIdentity identity, BrokerServiceBlockingStub service, BrokerId broker, List<TopicPartition> logs) {
+        var request = DescribeBrokerRequest.newBuilder().setCaller(identity.callerTo(broker));
+        logs.forEach(id -> request.addLogs(ref(id)));
+        return report(broker, service.describeBroker(request.build()));
     }
 
     // As they are sent.
@@ -123,7 +131,8 @@ public final class BrokerReports {
             var log = LogOutline.newBuilder()
                     .setLog(ref(id))
                     .setStartOffset(end.startOffset())
-                    .setEndOffset(end.endOffset());
+                    .setEndOffset(end.endOffset())
+                    .setSyncedOffset(end.syncedOffset());
             end.epochs()
                     .forEach(epoch ->
                             log.addEpochsBuilder().setEpoch(epoch.epoch()).setEndOffset(epoch.endOffset()));
@@ -142,6 +151,7 @@ public final class BrokerReports {
                                     broker,
                                     log.getStartOffset(),
                                     log.getEndOffset(),
+                                    log.getSyncedOffset(),
                                     log.getEpochsList().stream()
                                             .map(epoch -> new LogEnd.EpochEnd(epoch.getEpoch(), epoch.getEndOffset()))
                                             .toList())));

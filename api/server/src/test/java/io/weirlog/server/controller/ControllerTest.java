@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class ControllerTest {
+    private static final LogElector.Logs NO_LOGS = (_, _, _) -> CompletableFuture.completedFuture(Map.of());
     private static final BrokerLiveness.Times TIMES = new BrokerLiveness.Times(600, 100, 20);
     private static final BrokerId BROKER = new BrokerId(2);
 
@@ -71,7 +72,8 @@ class ControllerTest {
                     },
                     feed,
                     TIMES,
-                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                    new LeaderBalancer.Rules(false, 1_000, 10),
+                    NO_LOGS)) {
                 await(() -> proposals.get() >= 2);
             }
         }
@@ -96,7 +98,8 @@ class ControllerTest {
                     },
                     feed,
                     TIMES,
-                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                    new LeaderBalancer.Rules(false, 1_000, 10),
+                    NO_LOGS)) {
                 var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
                 var answer = controller.submit(CommandCodec.encode(cancel)).join();
                 assertEquals(0, proposals.get());
@@ -131,7 +134,8 @@ class ControllerTest {
                     },
                     feed,
                     TIMES,
-                    new LeaderBalancer.Rules(false, 1_000, 10))) {
+                    new LeaderBalancer.Rules(false, 1_000, 10),
+                    NO_LOGS)) {
                 var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
                 var _ = controller.submit(CommandCodec.encode(cancel)).join();
                 // The heartbeat still waits for the controller's thread when the drain comes.

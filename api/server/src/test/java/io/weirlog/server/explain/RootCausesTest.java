@@ -113,6 +113,7 @@ class RootCausesTest {
                 scene.snapshot().name(ORDERS).orElseThrow(),
                 Optional.empty(),
                 List.of(ONE),
+                List.of(ONE),
                 List.of(),
                 Optional.of(TWO).filter(_ -> hasCandidate));
         assertEquals(hasCandidate, PartitionWords.remedy(List.of(offline)).contains("--unclean"));

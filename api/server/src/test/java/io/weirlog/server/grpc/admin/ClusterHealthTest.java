@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
@@ -10,10 +11,12 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.Snapshot;
@@ -21,7 +24,6 @@ import io.weirlog.server.explain.TroubleTimes;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
-import io.weirlog.server.status.LogEnd;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.HealthProblem;
 import java.time.Duration;
@@ -151,6 +153,31 @@ class ClusterHealthTest {
         assertEquals(Optional.empty(), loss(partition, 30, 30));
     }
 
+    @Test
+    void aReplicaThatIsBeingAddedIsRankedByItsLogAndAdviceNamesTheAbsent() {
+        for (var id : List.of(ONE, TWO)) {
+            follow(new MetadataEvent.BrokerRegistered(broker(id, false)));
+        }
+        var move = new Reassignment(List.of(TWO), List.of(ONE));
+        var nobody = new PartitionImage(
+                0,
+                move.all(),
+                List.of(),
+                Optional.empty(),
+                new LeaderEpoch(0),
+                0,
+                List.of(),
+                Optional.of(move),
+                Optional.empty());
+        follow(new MetadataEvent.TopicCreated(new TopicImage("t", TOPIC, List.of(nobody), Map.of())));
+        var id = new TopicPartition(TOPIC, 0);
+        var answers = new BrokerReports.Answers(List.of(report(ONE, id, 70), report(TWO, id, 0)), List.of());
+        assertEquals(Map.of(id, ONE), LeaderlessPartitions.candidates(MetadataImage.of(state), List.of(id), answers));
+        assertTrue(messages(answers).getFirst().contains("No replica is missing."));
+        var partial = new BrokerReports.Answers(List.of(report(TWO, id, 0)), List.of());
+        assertTrue(messages(partial).getFirst().contains("Bring back the replicas on broker 1."));
+    }
+
     private Optional<String> loss(TopicPartition partition, long endOfOne, long endOfTwo) {
         var answers = new BrokerReports.Answers(
                 List.of(report(ONE, partition, endOfOne), report(TWO, partition, endOfTwo)), List.of());
@@ -158,7 +185,7 @@ class ClusterHealthTest {
     }
 
     private static BrokerReport report(BrokerId broker, TopicPartition partition, long end) {
-        var log = new LogEnd(broker, 0, end, List.of(new LogEnd.EpochEnd(0, end)));
+        var log = new LogEnd(broker, 0, end, end, List.of(new LogEnd.EpochEnd(0, end)));
         return new BrokerReport(
                 broker,
                 Map.of(partition, log),

@@ -1,4 +1,4 @@
-package io.weirlog.server.status;
+package io.weirlog.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,11 +51,24 @@ class LogEndTest {
         var longer = end(List.of(1, 1, 1, 1));
         var later = end(List.of(1, 1, 2));
         var empty = end(List.of());
-        assertEquals(
-                List.of(later, longer, empty),
-                List.of(empty, longer, later).stream()
-                        .sorted(LogEnd.MOST_COMPLETE_FIRST)
-                        .toList());
+        assertEquals(List.of(later, longer, empty), LogEnd.ranked(List.of(empty, longer, later)));
+    }
+
+    @Test
+    void anEpochWithoutRecordsCountsOnlyBetweenTwoHistories() {
+        var led = new LogEnd(new BrokerId(2), 0, 2, 0, List.of(new LogEnd.EpochEnd(5, 2), new LogEnd.EpochEnd(1, 2)));
+        var empty = new LogEnd(new BrokerId(3), 0, 0, 0, List.of(new LogEnd.EpochEnd(7, 0)));
+        var longer = end(List.of(1, 1, 1));
+        var overruled = end(List.of(1, 4, 4, 4));
+        assertEquals(List.of(longer, led, overruled, empty), LogEnd.ranked(List.of(empty, overruled, led, longer)));
+    }
+
+    @Test
+    void aLogThatRetentionHasEmptiedBeatsOnlyOlderRecords() {
+        var emptied = new LogEnd(new BrokerId(2), 3, 3, 0, List.of());
+        var stale = end(List.of(1, 1));
+        var longer = end(List.of(1, 1, 1, 1));
+        assertEquals(List.of(longer, emptied, stale), LogEnd.ranked(List.of(stale, emptied, longer)));
     }
 
     private static int common(List<Integer> one, List<Integer> other) {
@@ -73,6 +86,6 @@ class LogEndTest {
                 epochs.add(new LogEnd.EpochEnd(log.get(offset - 1), offset));
             }
         }
-        return new LogEnd(new BrokerId(1), 0, log.size(), epochs);
+        return new LogEnd(new BrokerId(1), 0, log.size(), 0, epochs);
     }
 }

@@ -1,0 +1,102 @@
+package io.weirlog.metadata.controller;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Durability;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
+import io.weirlog.metadata.core.PreviousShutdown;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/// Remembers how the previous run of each broker ended. The metadata show only that a replica is no longer complete,
+/// not whether it lost its page cache or its disk. A controller that missed a registration assumes nothing about it.
+final class BrokerReturns {
+    /// @param powerCuts the page-cache partitions of which it was a complete replica when it lost power, each with the
+    ///     leader epoch in which it has been leaderless since
+    private record Return(UUID incarnation, boolean crashed, Map<TopicPartition, LeaderEpoch> powerCuts) {}
+
+    private final Map<BrokerId, Return> returns = new HashMap<>();
+    private final Set<BrokerId> starting = new HashSet<>();
+
+    /// @param image from before the registration, which may still fail or be repeated
+    void registers(MetadataImage image, RegisterBroker next) {
+        var id = next.brokerId();
+        var former = image.broker(id).orElse(null);
+        if (former == null || former.incarnation().equals(next.incarnation())) {
+            return;
+        }
+        var end = PreviousShutdown.of(image.state(), former, next);
+        var powerCuts = new HashMap<TopicPartition, LeaderEpoch>();
+        if ((end == PreviousShutdown.CLEAN || end == PreviousShutdown.UNCLEAN)
+                && next.directories().containsAll(former.directories())) {
+            Optional.ofNullable(returns.get(id))
+                    .filter(last ->
+                            Set.of(former.incarnation(), next.incarnation()).contains(last.incarnation()))
+                    .ifPresent(last -> powerCuts.putAll(last.powerCuts()));
+            powerCuts.keySet().removeIf(partition -> image.partition(partition).isEmpty());
+            if (end == PreviousShutdown.UNCLEAN) {
+                image.topics().forEach(topic -> addPowerCuts(topic, id, powerCuts));
+            }
+        }
+        boolean crashed = !next.cleanlyStopped().equals(Optional.of(former.epoch()));
+        returns.put(id, new Return(next.incarnation(), crashed, powerCuts));
+        starting.add(id);
+    }
+
+    private static void addPowerCuts(TopicImage topic, BrokerId id, Map<TopicPartition, LeaderEpoch> powerCuts) {
+        if (TopicConfigs.effective(topic.configs()).durability() == Durability.FSYNC) {
+            return;
+        }
+        for (var partition : topic.partitions()) {
+            if (LogChoice.isComplete(partition, id)
+                    && partition.leader().stream().allMatch(id::equals)) {
+                // At the first feature level the registration itself may end the leadership.
+                var epoch = partition.leaderEpoch();
+                powerCuts.put(
+                        new TopicPartition(topic.id(), partition.partition()),
+                        partition.leader().isPresent() ? epoch.next() : epoch);
+            }
+        }
+    }
+
+    void follow(MetadataImage image) {
+        returns.keySet().removeIf(id -> image.broker(id).isEmpty());
+        starting.removeIf(id -> !returns.containsKey(id) || (of(image, id).isPresent() && LogChoice.isLive(image, id)));
+    }
+
+    /// Whether the broker has registered and is on its way into service.
+    boolean isStarting(MetadataImage image, BrokerId id) {
+        return starting.contains(id)
+                && of(image, id).isPresent()
+                && image.broker(id)
+                        .filter(broker -> broker.fenced() && !broker.draining())
+                        .isPresent();
+    }
+
+    boolean isStartingAfterCrash(MetadataImage image, BrokerId id) {
+        return isStarting(image, id) && of(image, id).filter(Return::crashed).isPresent();
+    }
+
+    /// Whether one of the last complete replicas still has its disk, and so everything that it had synced.
+    boolean lostOnlyPower(MetadataImage image, TopicPartition id, PartitionImage partition) {
+        return partition.replicas().stream()
+                .flatMap(replica -> of(image, replica).stream())
+                .anyMatch(
+                        back -> partition.leaderEpoch().equals(back.powerCuts().get(id)));
+    }
+
+    private Optional<Return> of(MetadataImage image, BrokerId id) {
+        return image.broker(id)
+                .flatMap(broker -> Optional.ofNullable(returns.get(id))
+                        .filter(back -> back.incarnation().equals(broker.incarnation())));
+    }
+}

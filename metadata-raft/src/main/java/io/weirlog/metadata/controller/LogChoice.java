@@ -1,0 +1,118 @@
+package io.weirlog.metadata.controller;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Durability;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Decides from the reported logs of one partition which replica may lead it (ADR 38).
+final class LogChoice {
+    /// The next step for a complete replica whose broker has crashed and is not in service yet.
+    sealed interface Verdict {
+        /// No replica is known to have more, and no report is missing.
+        record MayLead() implements Verdict {}
+
+        record Waits() implements Verdict {}
+
+        /// Another complete replica has more, so this one leaves the complete ones.
+        record Leaves() implements Verdict {}
+
+        /// A replica that does not count as complete has all records of the complete ones, and more.
+        record YieldsTo(BrokerId other) implements Verdict {}
+    }
+
+    private final MetadataImage image;
+    private final TopicImage topic;
+    private final PartitionImage partition;
+    private final Map<BrokerId, LogEnd> logs;
+
+    LogChoice(MetadataImage image, TopicPartition id, Map<BrokerId, LogEnd> logs) {
+        this.image = image;
+        this.topic = image.topic(id.topicId()).orElseThrow();
+        this.partition = image.partition(id).orElseThrow();
+        this.logs = logs;
+    }
+
+    static boolean isComplete(PartitionImage partition, BrokerId replica) {
+        return partition.inSyncReplicas().contains(replica)
+                || partition.eligibleLeaderReplicas().contains(replica);
+    }
+
+    static boolean isLive(MetadataImage image, BrokerId id) {
+        return image.broker(id).filter(broker -> !broker.fenced()).isPresent();
+    }
+
+    Verdict afterCrash(BrokerId replica) {
+        if (!isComplete(partition, replica)) {
+            return new Verdict.MayLead();
+        }
+        if (partition.leader().isPresent()) {
+            // A leader that does not answer may have crashed too, and is about to be fenced.
+            return mayLeadOnceReported(List.of(partition.leader().get()));
+        }
+        var own = logs.get(replica);
+        if (own == null) {
+            return new Verdict.Waits();
+        }
+        var complete = partition.replicas().stream()
+                .filter(each -> isComplete(partition, each))
+                .toList();
+        if (ranked(complete).getFirst().isAheadOf(own)) {
+            return new Verdict.Leaves();
+        }
+        // Below this level a delayed election could depose a replica that has committed more since.
+        return logs.keySet().containsAll(complete) && Feature.ELECTIONS_COMPARE_LOGS.isIn(image.featureLevel())
+                ? againstOthers(ranked(complete).getFirst())
+                : mayLeadOnceReported(complete);
+    }
+
+    /// A replica that is being added is left out: it may still have the log from before an earlier removal.
+    private Verdict againstOthers(LogEnd bestComplete) {
+        var ahead = ranked(partition.settledReplicas()).stream()
+                .filter(log -> log.isAheadOf(bestComplete) && log.covers(bestComplete))
+                .findFirst();
+        if (ahead.isEmpty()) {
+            return mayLeadOnceReported(partition.settledReplicas());
+        }
+        boolean isAsSafe = TopicConfigs.effective(topic.configs()).durability() != Durability.FSYNC
+                || ahead.get().syncedOffset() >= bestComplete.endOffset();
+        return isAsSafe && isLive(image, ahead.get().broker())
+                ? new Verdict.YieldsTo(ahead.get().broker())
+                : new Verdict.Waits();
+    }
+
+    private Verdict mayLeadOnceReported(List<BrokerId> replicas) {
+        return logs.keySet().containsAll(replicas) ? new Verdict.MayLead() : new Verdict.Waits();
+    }
+
+    /// The replica in service with the most complete log. The first feature level can elect only the first replica,
+    /// so there the result is empty unless that one lacks nothing.
+    Optional<BrokerId> mostComplete() {
+        var live = partition.replicas().stream()
+                .filter(replica -> isLive(image, replica))
+                .sorted(Comparator.comparing(
+                        replica -> image.broker(replica).orElseThrow().draining()))
+                .toList();
+        return ranked(live).stream()
+                .findFirst()
+                .map(LogEnd::broker)
+                .filter(best -> Feature.ELECTIONS_NAME_CANDIDATES.isIn(image.featureLevel())
+                        || (best.equals(live.getFirst())
+                                && partition.settledReplicas().contains(best)));
+    }
+
+    private List<LogEnd> ranked(List<BrokerId> replicas) {
+        return LogEnd.ranked(replicas.stream()
+                .flatMap(replica -> Stream.ofNullable(logs.get(replica)))
+                .toList());
+    }
+}

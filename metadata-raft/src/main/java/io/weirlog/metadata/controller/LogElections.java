@@ -1,0 +1,257 @@
+package io.weirlog.metadata.controller;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.IsrChange;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.controller.LogChoice.Verdict;
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.PartitionImage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// Decides when the active controller compares the logs of a partition, and what it proposes then (ADR 38).
+///
+/// | Situation | Waits for | Then |
+/// |---|---|---|
+/// | a complete replica returns from a crash | the other replicas, for a limited time | [LogChoice#afterCrash] |
+/// | a power failure has left no complete replica | all replicas | the most complete log leads |
+/// | no leader, and the topic allows unclean elections | the running replicas, for a limited time | the same |
+///
+/// The caller runs one round at a time: [#nextSurvey], [#decide], and the proposals. No report outlives its round.
+public final class LogElections {
+    private static final long WAIT_MILLIS_MAX = 5_000;
+    private static final long EAGER_MILLIS = 50;
+    private static final long RELAXED_MILLIS = 500;
+
+    /// @param image on which the questions are based
+    /// @param questions the logs that each broker is asked for
+    public record Survey(
+            MetadataImage image, List<TopicPartition> partitions, Map<BrokerId, List<TopicPartition>> questions) {}
+
+    /// @param leaving the changes by which brokers leave the complete replicas
+    /// @param leaders the winners of unclean elections
+    public record Proposals(Map<BrokerId, List<IsrChange>> leaving, Map<TopicPartition, BrokerId> leaders) {}
+
+    /// Keeps one life of a broker fenced while some of its logs are not compared.
+    private record Hold(BrokerEpoch epoch, long untilMillis, Set<TopicPartition> open) {}
+
+    private final long waitMillis;
+    private final BrokerReturns returns = new BrokerReturns();
+    private final Map<BrokerId, Hold> holds = new HashMap<>();
+    private final Deque<TopicPartition> queue = new ArrayDeque<>();
+
+    /// The partitions that this controller may elect a leader for, each with the end of its limited wait.
+    private Map<TopicPartition, Long> leaderless = Map.of();
+
+    private long scannedIndex;
+    private long sweptMillis = Long.MIN_VALUE / 2;
+
+    public LogElections(long sessionMillis) {
+        this.waitMillis = Math.min(sessionMillis, WAIT_MILLIS_MAX);
+    }
+
+    /// The time for a broker's report. A silent broker leaves half of the wait to compare the others.
+    public long reportMillisMax() {
+        return waitMillis / 2;
+    }
+
+    /// Notes a registration that is about to be proposed.
+    public void registers(MetadataImage image, MetadataCommand.RegisterBroker command) {
+        returns.registers(image, command);
+    }
+
+    /// Whether a broker that is ready to serve must stay fenced. The first call for a life begins its wait.
+    public boolean holds(MetadataImage image, BrokerId id, long nowMillis) {
+        if (!returns.isStartingAfterCrash(image, id)) {
+            return false;
+        }
+        var epoch = image.broker(id).orElseThrow().epoch();
+        var hold = holds.get(id);
+        if (hold == null || !hold.epoch().equals(epoch)) {
+            var open = partitions(image, each -> each.replicas().size() > 1 && LogChoice.isComplete(each, id));
+            hold = new Hold(epoch, nowMillis + waitMillis, new TreeSet<>(open));
+            holds.put(id, hold);
+        }
+        return nowMillis < hold.untilMillis() && !hold.open().isEmpty();
+    }
+
+    /// Begins the next round, if one is due.
+    public Optional<Survey> nextSurvey(MetadataImage image, long nowMillis) {
+        endHolds(image, nowMillis);
+        if (queue.isEmpty()) {
+            sweep(image, nowMillis);
+        }
+        var partitions = new ArrayList<TopicPartition>();
+        var questions = new LinkedHashMap<BrokerId, List<TopicPartition>>();
+        while (!queue.isEmpty() && partitions.size() < MetadataLimits.ELECTIONS_PER_COMMAND_MAX) {
+            var id = queue.remove();
+            image.partition(id).ifPresent(partition -> {
+                partitions.add(id);
+                running(image, partition)
+                        .forEach(replica -> questions
+                                .computeIfAbsent(replica, _ -> new ArrayList<>())
+                                .add(id));
+            });
+        }
+        return partitions.isEmpty() ? Optional.empty() : Optional.of(new Survey(image, partitions, questions));
+    }
+
+    private void endHolds(MetadataImage image, long nowMillis) {
+        returns.follow(image);
+        holds.entrySet()
+                .removeIf(hold -> !returns.isStarting(image, hold.getKey())
+                        || !image.broker(hold.getKey())
+                                .orElseThrow()
+                                .epoch()
+                                .equals(hold.getValue().epoch()));
+        holds.values().stream()
+                .filter(hold -> nowMillis >= hold.untilMillis())
+                .forEach(hold -> hold.open().clear());
+    }
+
+    private void sweep(MetadataImage image, long nowMillis) {
+        boolean isNews = image.index() != scannedIndex;
+        boolean isUrgent =
+                isNews || holds.values().stream().anyMatch(hold -> !hold.open().isEmpty());
+        if (nowMillis - sweptMillis < (isUrgent ? EAGER_MILLIS : RELAXED_MILLIS)) {
+            return;
+        }
+        sweptMillis = nowMillis;
+        if (isNews) {
+            scannedIndex = image.index();
+            var found = new HashMap<TopicPartition, Long>();
+            partitions(image, partition -> partition.leader().isEmpty()).stream()
+                    .filter(id -> isBackFromPowerFailure(image, id) || hasConsent(image, id))
+                    .forEach(id -> found.put(id, leaderless.getOrDefault(id, nowMillis + waitMillis)));
+            leaderless = found;
+        }
+        var due = new TreeSet<>(leaderless.keySet());
+        holds.values().forEach(hold -> due.addAll(hold.open()));
+        queue.addAll(due);
+    }
+
+    private static List<TopicPartition> partitions(MetadataImage image, Predicate<PartitionImage> condition) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(condition)
+                        .map(partition -> new TopicPartition(topic.id(), partition.partition())))
+                .toList();
+    }
+
+    private List<BrokerId> running(MetadataImage image, PartitionImage partition) {
+        return partition.replicas().stream()
+                .filter(replica -> LogChoice.isLive(image, replica) || returns.isStarting(image, replica))
+                .toList();
+    }
+
+    /// A leaderless partition whose replicas are all in service has no complete one.
+    private boolean isBackFromPowerFailure(MetadataImage image, TopicPartition id) {
+        var partition = image.partition(id).orElseThrow();
+        return partition.replicas().stream().allMatch(replica -> LogChoice.isLive(image, replica))
+                && returns.lostOnlyPower(image, id, partition);
+    }
+
+    /// A replica that is still being added does not suffice: it may have no record at all.
+    private static boolean hasConsent(MetadataImage image, TopicPartition id) {
+        return image.partition(id).orElseThrow().settledReplicas().stream()
+                        .anyMatch(replica -> LogChoice.isLive(image, replica))
+                && TopicConfigs.effective(
+                                image.topic(id.topicId()).orElseThrow().configs())
+                        .booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE);
+    }
+
+    /// @param image the newest metadata
+    /// @param reports by broker; a log that is offline or still opening is missing
+    public Proposals decide(
+            MetadataImage image, Survey survey, Map<BrokerId, Map<TopicPartition, LogEnd>> reports, long nowMillis) {
+        endHolds(image, nowMillis);
+        var proposals = new Proposals(new LinkedHashMap<>(), new TreeMap<>());
+        for (var id : survey.partitions()) {
+            if (isOutdated(survey.image(), image, id)) {
+                continue;
+            }
+            var partition = image.partition(id).orElseThrow();
+            var logs = new HashMap<BrokerId, LogEnd>();
+            for (var replica : partition.replicas()) {
+                Optional.ofNullable(reports.getOrDefault(replica, Map.of()).get(id))
+                        .ifPresent(log -> logs.put(replica, log));
+            }
+            var choice = new LogChoice(image, id, logs);
+            if (!judgeHeld(image, id, choice, proposals) && mayElect(image, id, logs.keySet(), nowMillis)) {
+                choice.mostComplete().ifPresent(leader -> proposals.leaders().put(id, leader));
+            }
+        }
+        return proposals;
+    }
+
+    /// A log may have changed since its report if the partition has changed, or a broker has restarted.
+    private static boolean isOutdated(MetadataImage asked, MetadataImage now, TopicPartition id) {
+        return !asked.partition(id).equals(now.partition(id))
+                || now.partition(id).orElseThrow().replicas().stream()
+                        .anyMatch(replica -> !asked.broker(replica)
+                                .map(BrokerImage::epoch)
+                                .equals(now.broker(replica).map(BrokerImage::epoch)));
+    }
+
+    /// Returns whether a complete replica of the partition is about to serve, so that no other should be elected.
+    private boolean judgeHeld(MetadataImage image, TopicPartition id, LogChoice choice, Proposals proposals) {
+        var partition = image.partition(id).orElseThrow();
+        boolean isAnyHeld = false;
+        for (var replica : partition.replicas()) {
+            var hold = holds.get(replica);
+            if (hold == null || hold.open().isEmpty()) {
+                continue;
+            }
+            isAnyHeld |= LogChoice.isComplete(partition, replica);
+            switch (choice.afterCrash(replica)) {
+                case Verdict.MayLead() -> hold.open().remove(id);
+                case Verdict.Waits() -> {}
+                case Verdict.YieldsTo(var other) -> proposals.leaders().put(id, other);
+                case Verdict.Leaves() ->
+                    proposals
+                            .leaving()
+                            .computeIfAbsent(replica, _ -> new ArrayList<>())
+                            .add(without(image, id, replica));
+            }
+        }
+        return isAnyHeld;
+    }
+
+    private static IsrChange without(MetadataImage image, TopicPartition id, BrokerId replica) {
+        var partition = image.partition(id).orElseThrow();
+        var others = partition.inSyncReplicas().stream()
+                .filter(other -> !other.equals(replica))
+                .map(other -> new IsrChange.Member(
+                        other, image.broker(other).orElseThrow().epoch()))
+                .toList();
+        return new IsrChange(id, partition.leaderEpoch(), partition.partitionEpoch(), others);
+    }
+
+    private boolean mayElect(MetadataImage image, TopicPartition id, Set<BrokerId> reported, long nowMillis) {
+        var partition = image.partition(id).orElseThrow();
+        var untilMillis = leaderless.get(id);
+        if (untilMillis == null || partition.leader().isPresent()) {
+            return false;
+        }
+        boolean allAreReady = running(image, partition).stream()
+                .allMatch(replica -> reported.contains(replica) && LogChoice.isLive(image, replica));
+        return hasConsent(image, id)
+                ? allAreReady || nowMillis >= untilMillis
+                : allAreReady && isBackFromPowerFailure(image, id);
+    }
+}

@@ -1,0 +1,68 @@
+package io.weirlog.metadata.controller;
+
+import io.weirlog.common.BrokerId;
+import java.util.Comparator;
+import java.util.List;
+
+/// How far one replica's log goes.
+///
+/// @param syncedOffset the records before it are durable; 0 from brokers before version 0.4.0
+/// @param epochs the latest ones, the latest first. A leader begins its epoch before it writes, so the first may have
+///     no record
+public record LogEnd(BrokerId broker, long startOffset, long endOffset, long syncedOffset, List<EpochEnd> epochs) {
+    /// @param endOffset one past the last record that the epoch wrote
+    public record EpochEnd(int epoch, long endOffset) {}
+
+    private static final Comparator<LogEnd> LATEST_FIRST = Comparator.comparingInt(LogEnd::lastEpoch)
+            .thenComparingLong(LogEnd::endOffset)
+            .reversed();
+
+    public LogEnd {
+        epochs = List.copyOf(epochs);
+    }
+
+    /// Orders the logs of one partition, the most complete first. Logs with the same records keep their order.
+    ///
+    /// The log with the latest epoch has the history that clients saw last. But that epoch may have no record, so
+    /// any log that covers this one is as good. The log with the next epoch decides among those, and so on.
+    public static List<LogEnd> ranked(List<LogEnd> logs) {
+        return logs.stream()
+                .sorted(LATEST_FIRST)
+                .map(wanted -> Comparator.comparing((LogEnd log) -> !log.covers(wanted)))
+                .reduce(Comparator::thenComparing)
+                .map(order -> logs.stream().sorted(order).toList())
+                .orElse(List.of());
+    }
+
+    private int lastEpoch() {
+        return epochs.isEmpty() ? -1 : epochs.getFirst().epoch();
+    }
+
+    /// Whether this log has all records of `other`, or has deleted them as old.
+    boolean covers(LogEnd other) {
+        boolean hasDeleted = startOffset >= other.endOffset && (epochs.isEmpty() || lastEpoch() >= other.lastEpoch());
+        return hasDeleted || (endOffset >= other.endOffset && lacksOf(other) == 0);
+    }
+
+    /// Whether this log has records that `other` may have lost. If `other` began a later epoch, it never had them.
+    boolean isAheadOf(LogEnd other) {
+        return lastEpoch() >= other.lastEpoch() && !other.covers(this);
+    }
+
+    /// How many offsets of `other` this log lacks or has other records at.
+    public long lacksOf(LogEnd other) {
+        return Math.max(0, other.endOffset - Math.max(other.startOffset, commonEnd(other)));
+    }
+
+    /// Up to where both hold the same: the end of the latest epoch that wrote both, in the shorter of the two (R1).
+    private long commonEnd(LogEnd other) {
+        for (var own : epochs) {
+            for (var its : other.epochs) {
+                if (own.epoch() == its.epoch()) {
+                    return Math.min(own.endOffset(), its.endOffset());
+                }
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,252 @@
+package io.weirlog.metadata.controller;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.PartitionImage;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Brokers 1 and 2 hold one partition, and fail together. The real machine applies what is proposed.
+class LogElectionsTest {
+    private static final long WAIT_MILLIS = 3_000;
+    private static final BrokerId ONE = new BrokerId(1);
+    private static final BrokerId TWO = new BrokerId(2);
+
+    private final LogElections elections = new LogElections(WAIT_MILLIS);
+    private final Map<BrokerId, Map<TopicPartition, LogEnd>> reports = new HashMap<>();
+    private MetadataState state = MetadataState.EMPTY;
+    private long nowMillis;
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void afterAPowerFailureTheMostCompleteLogLeadsOnceAllHaveReported(int level) {
+        failAll(level, Map.of("durability", "page-cache"));
+        returns(ONE, 30);
+        assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+        returns(TWO, 60);
+        unfence();
+        reports.remove(TWO);
+        assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+        report(TWO, 60, 60);
+        assertEquals(Optional.of(TWO), leaderAfter(500));
+    }
+
+    @Test
+    void theFirstLevelElectsOnlyAFirstReplicaThatLacksNothing() {
+        failAll(1, Map.of("durability", "page-cache"));
+        returns(ONE, 30);
+        returns(TWO, 60);
+        assertEquals(Optional.empty(), leaderAfter(WAIT_MILLIS));
+        report(ONE, 60, 60);
+        assertEquals(Optional.of(ONE), leaderAfter(500));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWipedOrOlderDiskOfTheLastCompleteReplicaNeedsAnOperator(boolean isWiped) {
+        failAll(4, Map.of("durability", "page-cache", "min.insync.replicas", "1"));
+        apply(new MetadataCommand.RecordGeneration(Commands.request(), TWO, epoch(TWO), disk(TWO), 5));
+        returns(ONE, 30);
+        var disk = isWiped ? new UUID(9, 9) : disk(TWO);
+        register(TWO, disk, 4, Optional.empty());
+        // A second power failure must not hide the loss.
+        register(TWO, disk, 6, Optional.empty());
+        report(TWO, 0, 0);
+        assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+    }
+
+    @Test
+    void aReportFromBeforeARestartDecidesNothing() {
+        failAll(4, Map.of("durability", "page-cache"));
+        returns(ONE, 30);
+        returns(TWO, 60);
+        unfence();
+        var survey = elections.nextSurvey(image(), nowMillis).orElseThrow();
+        returns(TWO, 60);
+        unfence();
+        assertEquals(
+                Map.of(), elections.decide(image(), survey, reports, nowMillis).leaders());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void aShorterLogThatReturnsFirstDoesNotLead(int level) {
+        failAll(level, Map.of());
+        returns(ONE, 30);
+        assertEquals(Optional.empty(), leaderAfter(WAIT_MILLIS / 2));
+        returns(TWO, 60);
+        assertEquals(Optional.of(TWO), leaderAfter(300));
+        assertTrue(LogChoice.isLive(image(), ONE));
+        assertFalse(LogChoice.isComplete(partition(), ONE));
+    }
+
+    @Test
+    void oneSyncedReplicaSufficesAfterTheWait() {
+        failAll(4, Map.of());
+        returns(ONE, 30);
+        assertEquals(Optional.of(ONE), leaderAfter(WAIT_MILLIS + 100));
+    }
+
+    @Test
+    void aCleanStartDoesNotWait() {
+        failAll(4, Map.of());
+        register(ONE, disk(ONE), 9, Optional.of(epoch(ONE)));
+        assertFalse(elections.holds(image(), ONE, nowMillis));
+    }
+
+    @Test
+    void theLastCompleteReplicaYieldsToALongerLogOnceThatIsDurable() {
+        failAll(4, Map.of("min.insync.replicas", "1"));
+        returns(TWO, 30);
+        returns(ONE, 60);
+        report(ONE, 60, 20);
+        assertEquals(Optional.empty(), leaderAfter(WAIT_MILLIS / 2));
+        report(ONE, 60, 60);
+        assertEquals(Optional.of(ONE), leaderAfter(200));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTopicThatAllowsUncleanElectionsWaitsBrieflyForTheRunningReplicas(boolean answers) {
+        failAll(4, Map.of("durability", "page-cache", "unclean.leader.election.enable", "true"));
+        returns(ONE, 30);
+        returns(TWO, 60);
+        reports.remove(TWO);
+        apply(Commands.unfence(2, epoch(TWO)));
+        assertEquals(Optional.empty(), leaderAfter(WAIT_MILLIS / 2));
+        if (answers) {
+            report(TWO, 60, 60);
+        }
+        assertEquals(Optional.of(answers ? TWO : ONE), leaderAfter(WAIT_MILLIS));
+    }
+
+    @Test
+    void aDelayedElectionChangesNothing() throws Exception {
+        failAll(4, Map.of("min.insync.replicas", "1"));
+        apply(Commands.unfence(1, epoch(ONE)));
+        var late = election(Map.of(id(), ONE));
+        apply(Commands.unfence(2, epoch(TWO)));
+        apply(Commands.fence(2, epoch(TWO)));
+        apply(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(late))));
+        assertEquals(Optional.empty(), partition().leader());
+    }
+
+    private void failAll(int level, Map<String, String> configs) {
+        for (var broker : List.of(ONE, TWO)) {
+            register(broker, disk(broker), 1, Optional.empty());
+            apply(Commands.unfence(broker.value(), epoch(broker)));
+        }
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        var all = new HashMap<>(Map.of("durability", "fsync", "min.insync.replicas", "2"));
+        all.putAll(configs);
+        apply(Commands.create("t", 1, 2, all));
+        List.of(ONE, TWO).forEach(broker -> apply(Commands.fence(broker.value(), epoch(broker))));
+    }
+
+    private void returns(BrokerId broker, long end) {
+        register(broker, disk(broker), 9, Optional.empty());
+        report(broker, end, end);
+    }
+
+    private void report(BrokerId broker, long end, long synced) {
+        reports.put(broker, Map.of(id(), new LogEnd(broker, 0, end, synced, List.of(new LogEnd.EpochEnd(0, end)))));
+    }
+
+    private void register(BrokerId broker, UUID disk, long generation, Optional<BrokerEpoch> cleanlyStopped) {
+        var usual = Commands.register(broker.value());
+        var command = new MetadataCommand.RegisterBroker(
+                usual.requestId(),
+                broker,
+                usual.incarnation(),
+                usual.rack(),
+                usual.endpoints(),
+                true,
+                cleanlyStopped,
+                List.of(disk),
+                usual.features(),
+                Optional.empty(),
+                Map.of(disk, generation),
+                OptionalLong.empty());
+        elections.registers(image(), command);
+        apply(command);
+    }
+
+    private void unfence() {
+        for (var broker : List.of(ONE, TWO)) {
+            if (reports.containsKey(broker) && !elections.holds(image(), broker, nowMillis)) {
+                apply(Commands.unfence(broker.value(), epoch(broker)));
+            }
+        }
+    }
+
+    private Optional<BrokerId> leaderAfter(long millis) {
+        for (var until = nowMillis + millis; nowMillis < until; nowMillis += 100) {
+            unfence();
+            elections.nextSurvey(image(), nowMillis).ifPresent(survey -> {
+                var proposals = elections.decide(image(), survey, reports, nowMillis);
+                proposals
+                        .leaving()
+                        .forEach((broker, changes) -> apply(
+                                new MetadataCommand.AlterIsr(Commands.request(), broker, epoch(broker), changes)));
+                apply(election(proposals.leaders()));
+            });
+        }
+        return partition().leader();
+    }
+
+    private MetadataCommand election(Map<TopicPartition, BrokerId> leaders) {
+        return new MetadataCommand.ElectLeaders(
+                Commands.request(),
+                ElectionKind.UNCLEAN,
+                List.copyOf(leaders.keySet()),
+                leaders,
+                Map.of(id(), partition().partitionEpoch()));
+    }
+
+    private void apply(MetadataCommand command) {
+        var applied = MetadataMachine.apply(state, state.index() + 1, command);
+        assertFalse(applied.reply() instanceof MetadataReply.Rejected, applied.reply()::toString);
+        state = applied.state();
+    }
+
+    private static UUID disk(BrokerId broker) {
+        return new UUID(5, broker.value());
+    }
+
+    private BrokerEpoch epoch(BrokerId broker) {
+        return image().broker(broker).orElseThrow().epoch();
+    }
+
+    private MetadataImage image() {
+        return MetadataImage.of(state);
+    }
+
+    private TopicPartition id() {
+        return new TopicPartition(image().topic("t").orElseThrow().id(), 0);
+    }
+
+    private PartitionImage partition() {
+        return image().partition(id()).orElseThrow();
+    }
+}
