@@ -4,7 +4,6 @@ import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /// Takes records off the end of a log, for good (L5). By the owner, with no sync beside it.
@@ -20,7 +19,7 @@ import java.util.List;
 /// Readers keep what they have: files that somebody reads are never shortened. Removed ones stay open for them, and
 /// of a segment that has to be cut the part that stays is copied into a new file.
 final class LogTruncator {
-    private static final int COPY_BYTES = 1 << 20;
+
     /// Of which readers have to be served on: its batches and its aborted transactions.
     private static final int FILES_OF_A_SEGMENT = 2;
 
@@ -39,7 +38,7 @@ final class LogTruncator {
     }
 
     /// Where a log is to end: in which segment, at which of its bytes, at which offset.
-    private record Cut(int segmentIndex, int position, long endOffset) {}
+    record Cut(int segmentIndex, int position, long endOffset) {}
 
     /// See [PartitionLog#truncateTo].
     void truncateTo(Offset offset) throws IOException {
@@ -160,7 +159,7 @@ final class LogTruncator {
     }
 
     /// A batch goes as a whole if any of its records is at or after the offset.
-    private static Cut cutAt(LogView view, long offset) throws IOException {
+    static Cut cutAt(LogView view, long offset) throws IOException {
         var index = view.segmentIndexOf(offset);
         var segment = view.segment(index);
         // So that its indexes stay mapped.
@@ -262,17 +261,7 @@ final class LogTruncator {
     private void replaceByPrefix(Segment old, int sizeBytes) throws IOException {
         var storage = context.storage();
         var temporary = context.segmentFile(old.baseOffset(), LogFileNames.LOG + SmallFiles.TEMPORARY);
-        var chunk = ByteBuffer.allocate(Math.min(sizeBytes, COPY_BYTES));
-        try (var in = SegmentFile.open(context, old.file());
-                var out = storage.openForWrite(temporary)) {
-            out.truncate(0);
-            for (var at = 0; at < sizeBytes; at += chunk.limit()) {
-                chunk.clear().limit(Math.min(chunk.capacity(), sizeBytes - at));
-                in.read(at, chunk);
-                out.write(at, chunk.flip());
-            }
-            out.syncData();
-        }
+        LogTail.copyBytes(context, old.file(), 0, sizeBytes, temporary);
         storage.rename(temporary, old.file());
     }
 

@@ -227,6 +227,12 @@ public final class PartitionLog implements AutoCloseable {
         return applyRetention(nowMillis, nowMillis, highWatermark);
     }
 
+    /// Copies every batch with a record at or after the offset into a new directory, whose files are durable on return.
+    public void copyTail(Offset from, Path directory) throws IOException {
+        state.checkOpen();
+        LogTail.copy(context, state.view(), from.value(), directory);
+    }
+
     /// Takes off every batch with a record at or after the offset, with the epochs that begin there, also those
     /// without a record (KAFKA-10706). On return that is durable: no crash brings any of it back (L5). Slices
     /// that are open stay as they are. From an offset at or before the log's start nothing remains, and the log

@@ -69,6 +69,7 @@ final class PeriodicTasks {
             timer.every(config.watermarkCheckpointInterval().toMillis(), "watermark-checkpoint", () -> {
                 noteWatermarks(folder);
                 directories.measureStrays(folder);
+                services.tails().scan(folder);
             });
         }
         janitor.every(TICK_MILLIS, "recovery-progress", reportRecovery);

@@ -6,6 +6,7 @@ import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DirectoryGenerations;
 import io.weirlog.replication.directory.FailedSyncs;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.WatchedSyncs;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -37,6 +38,7 @@ public final class ReplicaDisks {
     final DirectoryFailures failures;
     final SyncScheduler syncer;
     final GroupedSyncs logStorage;
+    final KeptTails tails;
     private final DirectoryGenerations generations;
     private final ReplicaManagerConfig config;
 
@@ -60,6 +62,8 @@ public final class ReplicaDisks {
         this.generations = new DirectoryGenerations(storage, directories, failures::failed);
         this.syncer = SyncScheduler.of(storage, directories.online(), config.sync(), execution, clock::nanoTime);
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
+        this.tails = new KeptTails(logStorage);
+        directories.online().forEach(tails::scan);
     }
 
     private void replayJournal(Path folder) {
@@ -110,6 +114,11 @@ public final class ReplicaDisks {
     /// The size of a data directory's stray directories, as of its last checkpoint of the watermarks.
     public long strayBytes(Path folder) {
         return directories.strayBytes(folder);
+    }
+
+    /// The records that replicas have cut and kept aside, as of the last checkpoints of the watermarks.
+    public List<KeptTails.Tail> keptTails() {
+        return tails.all();
     }
 
     /// Names the page cache that has kept all that this broker wrote until now. While two lives of a broker name

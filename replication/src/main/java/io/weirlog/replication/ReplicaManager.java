@@ -138,6 +138,7 @@ public final class ReplicaManager implements AutoCloseable {
                 new RepairQueue(),
                 () -> archiveCache,
                 disks.watermarks,
+                disks.tails,
                 stats);
         this.followers = new FollowerStreams(
                 new LocalLeaders(hosted, stats),

@@ -15,6 +15,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.FollowerRole;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
@@ -320,6 +321,9 @@ class LostLogTest extends ThreeBrokers {
         assertEquals(10, highWatermark(TWO));
         controller().allowUncleanElections();
         awaitSameLogs(ALL, 4);
+        await(() -> !broker(TWO).disks().keptTails().isEmpty());
+        var kept = broker(TWO).disks().keptTails().getFirst();
+        assertEquals(new KeptTails.Tail(kept.directory(), KeptTails.Risk.LOST, ID.topicId(), 4, 10), kept);
     }
 
     @Test

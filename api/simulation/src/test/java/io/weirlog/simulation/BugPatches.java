@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 /// Where in the product each known bug is put back.
 final class BugPatches {
     private static final String LIVENESS = "io.weirlog.metadata.controller.BrokerLiveness";
+    private static final String LOG_ELECTIONS = "io.weirlog.metadata.controller.LogElections";
     private static final String LATE_REPLICAS = "io.weirlog.metadata.controller.LateReplicas";
     private static final String CHECKED_BATCHES = "io.weirlog.record.CheckedBatches";
     private static final String LEADER_ROLE = "io.weirlog.replication.partition.LeaderRole";
@@ -61,6 +62,11 @@ final class BugPatches {
             // A wiped directory that keeps its identity would still be recognised as an older copy.
             case OLDER_DIRECTORY_TRUSTED, WIPED_DISK_KEEPS_IDENTITY ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.GenerationRules", "hasOlderCopy", false));
+            case CRASHED_LOGS_NOT_COMPARED -> List.of(new Patch.Returns(LOG_ELECTIONS, "holds", false));
+            case ELECTED_BY_POSITION ->
+                List.of(new Patch.Returns("io.weirlog.metadata.controller.LogEnd", "covers", true));
+            case POWER_FAILURE_NEEDS_OPERATOR ->
+                List.of(new Patch.Returns(LOG_ELECTIONS, "isBackFromPowerFailure", false));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
                 List.of(new Patch.Skip("io.weirlog.server.partition.BrokerMetadataPublisher", "letGo"));
             case CRASHED_REPLICAS_LEAVE ->

@@ -110,6 +110,8 @@ final class BugSeeds {
             case UNLIMITED_MOVES_STAND_STILL ->
                 plan.has(Operation.BROKER_MOVES) && plan.replicas() < plan.nodes() && !plan.throttlesMoves();
             case CRASHED_REPLICAS_LEAVE -> syncs(plan) && plan.has(Fault.LAST_CRASH);
+            case CRASHED_LOGS_NOT_COMPARED -> syncs(plan) && plan.has(Fault.LAST_KILL);
+            case ELECTED_BY_POSITION, POWER_FAILURE_NEEDS_OPERATOR -> !syncs(plan) && plan.has(Fault.LAST_CRASH);
             case LEADERSHIP_NOT_PROVED -> plan.has(DEPOSED_LEADER);
             case TOPICS_OF_OLD_INDEX -> plan.groups();
             case DAMAGE_NOT_REPAIRED, DECODED_UNCHECKED, BASE_OFFSET_BELIEVED -> plan.has(Fault.BATCH_BITS);

@@ -43,6 +43,7 @@ public final class ClusterSim {
     final SimDamage damage;
     final SimHangs hangs;
     final SimRot rot;
+    final SimComparisons comparisons = new SimComparisons(this);
     final Optional<SimArchive> archive;
     /// Present if the archive is more than a backup of the topic.
     final Optional<ArchiveOracle> tier;
@@ -238,6 +239,9 @@ public final class ClusterSim {
         rest.restartWhereDisksFailed();
         runFor(plan.scaled(2_000_000));
         plan.among(Fault.LAST).forEach(new SimLastFault(this)::endAllAndMissSome);
+        if (plan.has(Fault.LAST_KILL)) {
+            comparisons.loseTailUnnoticed();
+        }
         activities.forEach(Activity::stop);
         rest.awaitRest();
         rest.checkThatNothingGoesOn();

@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import static io.weirlog.simulation.ClusterOracle.check;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
@@ -10,6 +11,7 @@ import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -142,10 +144,32 @@ final class ReplicaOracle {
     }
 
     void uncleanElection(TopicPartition id, LeaderEpoch epoch) {
-        cluster.world.tookEffect(Fault.UNCLEAN_ELECTION);
         var truth = truth(id);
+        if (cluster.plan.unclean()) {
+            cluster.world.tookEffect(Fault.UNCLEAN_ELECTION);
+        } else if (!truth.hadUncleanElection()) {
+            checkMostComplete(id);
+        }
         truth.uncleanEpoch = epoch.value();
         truth.uncleanTakenOver = false;
+    }
+
+    /// R12: after a power failure no replica has more committed records than the elected one.
+    private void checkMostComplete(TopicPartition id) {
+        cluster.world.count("election after a power failure");
+        var image = cluster.latestPartition(id);
+        var ends = new LinkedHashMap<BrokerId, Long>();
+        for (var replica : image.replicas()) {
+            cluster.node(replica.value())
+                    .life()
+                    .filter(SimLife::isAlive)
+                    .ifPresent(life -> life.view(id)
+                            .flatMap(SimReplica::logOf)
+                            .ifPresent(log -> ends.put(replica, commonPrefix(new Copy(life, id), log, truth(id)))));
+        }
+        var leader = image.leader().orElseThrow();
+        var end = ends.get(leader);
+        check(end == null || end >= Collections.max(ends.values()), "R12: %s is elected among %s", leader, ends);
     }
 
     private void leads(Copy copy, PartitionView.Leading view) {
@@ -280,7 +304,10 @@ final class ReplicaOracle {
                     || image.eligibleLeaderReplicas().contains(replica);
             var life = cluster.node(replica.value()).life();
             var broker = Optional.ofNullable(brokers.get(replica));
-            if (!eligible || life.isEmpty() || !life.get().epoch().equals(broker.map(found -> found.epoch()))) {
+            if (!eligible
+                    || life.isEmpty()
+                    || !life.get().epoch().equals(broker.map(found -> found.epoch()))
+                    || cluster.comparisons.mayBeShort(broker.orElseThrow(), id)) {
                 continue;
             }
             switch (life.get().view(id).orElse(new PartitionView.Closed())) {

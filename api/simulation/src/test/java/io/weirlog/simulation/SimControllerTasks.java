@@ -1,11 +1,8 @@
 package io.weirlog.simulation;
 
-import java.util.Optional;
-import io.weirlog.metadata.MetadataImage;
-import io.weirlog.server.controller.LogElector;
-import io.weirlog.server.status.LogReports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.codec.CommandCodec;
@@ -17,12 +14,15 @@ import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.controller.InternalTopicMaintenance;
+import io.weirlog.server.controller.LogElector;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.status.LogReports;
 import io.weirlog.server.tls.NodeTls;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -35,7 +35,7 @@ final class SimControllerTasks extends SimHost {
     final SimFeed feed;
     final LiveConfig config;
 
- private Optional<LogElector> elector = Optional.empty();
+    private Optional<LogElector> elector = Optional.empty();
 
     SimControllerTasks(ClusterSim cluster, Supplier<QuorumRole> role) {
         super(cluster, "controller");
@@ -51,10 +51,14 @@ final class SimControllerTasks extends SimHost {
         var _ = config.follow(feed);
         var _ = new InternalTopicMaintenance(role, this::submit, feed, TOPIC_CHECK_INTERVAL);
         var _ = new Rebalancer(role, this::submitBalancing, feed, brokers, config);
+        var logs = new LogReports(identity, connections, this::spawn);
         elector = Optional.of(new LogElector(
                 cluster.plan.sessionMillis(),
                 () -> MetadataImage.of(cluster.metadata.latest()),
-                new LogReports(identity, connections, this::spawn)::of,
+                (broker, ids, waitMax) -> logs.of(
+                        broker,
+                        ids.stream().filter(cluster.comparisons::isReported).toList(),
+                        waitMax),
                 command -> submit(CommandCodec.encode(command)),
                 cluster.world::nowMillis));
     }

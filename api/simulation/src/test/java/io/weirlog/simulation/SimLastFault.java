@@ -91,6 +91,17 @@ final class SimLastFault {
             node.start();
         });
         cluster.runFor(plan.scaled(2_000_000));
+        if (fault == Fault.LAST_CRASH && doubtful.isEmpty() && cluster.comparisons.followsLosses()) {
+            cluster.partitionIds().stream()
+                    .filter(id -> !inSync.getOrDefault(id, List.of()).isEmpty())
+                    .forEach(this::awaitLeader);
+        }
+    }
+
+    private void awaitLeader(TopicPartition id) {
+        runUntil(() -> cluster.latestPartition(id).leader().isPresent());
+        var image = cluster.latestPartition(id);
+        ClusterOracle.check(image.leader().isPresent(), "liveness: the power is back, but nobody leads %s", image);
     }
 
     /// A command that puts a broker into service may reach the log after the broker's death, and elect it. No

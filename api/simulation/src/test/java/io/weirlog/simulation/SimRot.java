@@ -245,10 +245,10 @@ final class SimRot implements Activity {
     }
 
     /// Whether no other replica needs this one's batches, and one of them stays complete. A full disk can end that at
-    /// any moment, and the election that follows does not compare the logs.
+    /// any moment, and only from feature level 4 on is the longer log elected all the same.
     private boolean isDispensable(SimReplica replica) {
         var others = replica.others();
-        return !cluster.plan.has(Fault.FULL_DISK)
+        return (!cluster.plan.has(Fault.FULL_DISK) || cluster.metadata.latest().has(Feature.ELECTIONS_COMPARE_LOGS))
                 && others.stream().allMatch(other -> flips.leftIn(other).isEmpty())
                 && others.stream()
                         .anyMatch(other -> other.isComplete()
@@ -268,6 +268,9 @@ final class SimRot implements Activity {
                 }
                 if (isDispensable(replica)) {
                     world.count("bit beyond the recorded synced offset kept");
+                    if (cluster.plan.has(Fault.FULL_DISK)) {
+                        cluster.comparisons.expectShort(replica);
+                    }
                 } else {
                     world.count("bit beyond the recorded synced offset taken back");
                     world.say(() -> "rot on " + replica + ": " + stored.batch() + " is sound again");

@@ -177,8 +177,8 @@ class KeptDataTest {
         return feature.isIn(release.featureLevel());
     }
 
-    /// The nodes cannot rule out that all their machines lost power. So nobody leads by itself what was on no disk for
-    /// certain.
+    /// The nodes cannot rule out that all their machines lost power. An unsynced partition then needs an unclean
+    /// election, unless the controller has already run one.
     private static void electWhereNothingWasSynced(WeirlogClient client) {
         client.admin().electLeaders(LeaderElection.UNCLEAN, List.of(new PartitionRef(KeptData.UNSYNCED, 0)));
     }

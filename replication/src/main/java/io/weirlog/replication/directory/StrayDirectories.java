@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Puts aside partition directories that the metadata do not know, or whose log is damaged. They are renamed, never
 /// deleted: metadata that were lost or came from the wrong place must not cost anybody's data (M3). An operator deletes
@@ -34,18 +35,16 @@ final class StrayDirectories {
 
     /// The size of all files in the stray directories of a data directory. An operator may be deleting them meanwhile.
     static long sizeBytes(Storage storage, Path root) {
-        var bytes = 0L;
-        for (var name : names(storage, root)) {
-            if (STRAY.matcher(name).matches()) {
-                for (var file : names(storage, root.resolve(name))) {
-                    bytes += sizeOrZero(storage, root.resolve(name).resolve(file));
-                }
-            }
-        }
-        return bytes;
+        var strays = names(storage, root).stream()
+                .filter(name -> STRAY.matcher(name).matches() && !name.equals(KeptTails.FOLDER))
+                .map(root::resolve);
+        return Stream.concat(strays, KeptTails.in(storage, root).stream().map(KeptTails.Tail::directory))
+                .flatMap(directory -> names(storage, directory).stream().map(directory::resolve))
+                .mapToLong(file -> sizeOrZero(storage, file))
+                .sum();
     }
 
-    private static List<String> names(Storage storage, Path directory) {
+    static List<String> names(Storage storage, Path directory) {
         try {
             return storage.list(directory);
         } catch (IOException e) {

@@ -50,6 +50,9 @@ public final class DiskFailureHandler {
     private @Nullable Repair repair;
     /// It is out of service until its disk has room again.
     private volatile boolean awaitsRoom;
+    /// What it has to write at once when it resumes.
+    private long awaitedBytes;
+
     /// When it stopped for lack of room, or last began to follow without room.
     private long followedMillis;
     /// When it stopped for lack of room, or its log was last reopened without room.
@@ -150,9 +153,10 @@ public final class DiskFailureHandler {
     }
 
     /// Its disk is full, and nothing is broken: the replica leaves the in-sync set, and goes on once there is room.
-    void outOfRoom(String message) {
+    void outOfRoom(String message, long neededBytes) {
         LOG.warn("{} is offline: {}", host.name(), message);
         awaitsRoom = true;
+        awaitedBytes = neededBytes;
         followedMillis = services.nowMillis();
         reopenedMillis = followedMillis;
         host.stop(message);
@@ -172,7 +176,7 @@ public final class DiskFailureHandler {
                 stopFollowing();
             } else {
                 LOG.warn("{}: {}", host.name(), failure.getMessage());
-                outOfRoom("its disk is full: it resumes " + PartitionView.Failed.UNTIL_ROOM);
+                outOfRoom("its disk is full: it resumes " + PartitionView.Failed.UNTIL_ROOM, 0);
             }
             return;
         }
@@ -286,7 +290,9 @@ public final class DiskFailureHandler {
         }
         var openLog = current.get();
         var needsNone = host.assignment().isLedBy(services.self()) && !openLog.isPoisoned();
-        if (!openLog.mayBeReopened() || (!needsNone && !services.room().mayResume(openLog.directory()))) {
+        var hasRoom = services.room().mayResume(openLog.directory())
+                && (awaitedBytes == 0 || services.room().mayWrite(openLog.directory(), awaitedBytes));
+        if (!openLog.mayBeReopened() || (!needsNone && !hasRoom)) {
             return;
         }
         LOG.info("{} resumes: its disk has free space", host.name());

@@ -39,16 +39,20 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private static final String DISK_NEARLY_FULL =
             "its disk has too little space for a follower: it resumes " + PartitionView.Failed.UNTIL_ROOM;
 
+    /// A copy up to this size may use the reserve. A follower without room must cut before it can follow deletions.
+    private static final long SMALL_TAIL_BYTES = 1 << 20;
+
     private final RoleContext host;
     private final HostServices services;
     private final PublishedView published;
-    private final PartitionAssignment assignment;
+
     private final PartitionLog log;
     private final LeaderLink link;
     private final FollowerPartition follower;
     private final boolean hasRoom;
     private final NewestMoved moved = new NewestMoved();
     private final FollowerInbox inbox = new FollowerInbox(this::step);
+    private PartitionAssignment assignment;
 
     /// @param assignment with a leader
     /// @param lastSession that no attempt of this replica to follow has the number of
@@ -154,6 +158,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void changed(PartitionAssignment changed) {
+        assignment = changed;
         step(new FollowerEvent.Assigned(
                 changed.isComplete(services.self()),
                 changed.logConfig().wasCompacted(),
@@ -201,14 +206,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                 }
                 link.say(assignment.id(), message);
             }
-            case FollowerEffect.CutLog(var end) -> {
-                LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
-                runOnDisk("truncate its log", () -> {
-                    log.truncateTo(end);
-                    noteCut();
-                    return () -> step(new FollowerEvent.LogCut());
-                });
-            }
+            case FollowerEffect.CutLog(var end) -> truncateTo(end);
             case FollowerEffect.StartLogAt(var start) -> startLogAt(start);
             case FollowerEffect.RestoreProducers(var producers, var done) -> restoreProducers(producers, done);
             case FollowerEffect.ReportLeaderLacks(var from) ->
@@ -227,7 +225,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
             }
             case FollowerEffect.Append(var batches) -> {
                 if (!services.room().mayFollow(log.directory())) {
-                    host.outOfRoom(DISK_NEARLY_FULL);
+                    host.outOfRoom(DISK_NEARLY_FULL, 0);
                 } else if (log.isMarkedClean() || beginsEpoch(batches)) {
                     runOnDisk("append its leader's batches", () -> append(batches));
                 } else {
@@ -243,18 +241,56 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         }
     }
 
-    private void startLogAt(Offset start) {
-        LOG.info(
-                "{}: discarding its log from {} to {}, and restarting at {}",
-                host.name(),
-                log.logStartOffset(),
-                log.logEndOffset(),
-                start);
-        runOnDisk("begin its log anew", () -> {
-            log.truncateFullyAndStartAt(start);
-            noteCut();
-            return () -> step(new FollowerEvent.LogCut());
+    private void truncateTo(Offset end) {
+        // A cut before dropped tombstones empties the log.
+        var isWhole = end.isBefore(log.compaction().deletes().end()) && end.isBefore(log.logEndOffset());
+        cut("truncate its log", isWhole ? log.logStartOffset() : end, () -> {
+            LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
+            log.truncateTo(end);
+            return afterCut();
         });
+    }
+
+    private void startLogAt(Offset start) {
+        cut("begin its log anew", start, () -> {
+            LOG.info(
+                    "{}: discarding its log from {} to {}, and restarting at {}",
+                    host.name(),
+                    log.logStartOffset(),
+                    log.logEndOffset(),
+                    start);
+            log.truncateFullyAndStartAt(start);
+            return afterCut();
+        });
+    }
+
+    /// R13: records that may have been acknowledged are copied first. Without room for that the log stays as it is.
+    private void cut(String what, Offset from, LogWork.Step change) {
+        var risky = RiskyCut.of(assignment, services.self(), LogOutline.of(log), follower.highWatermark(), from);
+        long bytes = risky.map(cut -> log.bytesFrom(cut.from())).orElse(0L);
+        if (bytes > SMALL_TAIL_BYTES && !services.room().mayWrite(log.directory(), bytes)) {
+            host.outOfRoom(
+                    "its disk has no space to keep " + bytes + " bytes that its leader lacks: it resumes "
+                            + PartitionView.Failed.UNTIL_ROOM,
+                    bytes);
+            return;
+        }
+        runOnDisk(what, () -> {
+            if (risky.isPresent()) {
+                services.tails()
+                        .keep(
+                                assignment.id().topicId(),
+                                log,
+                                risky.get().from(),
+                                risky.get().risk());
+            }
+            return change.run();
+        });
+    }
+
+    private Runnable afterCut() throws IOException {
+        noteCut();
+        return () -> step(new FollowerEvent.LogCut());
     }
 
     private void restoreProducers(List<ProducerTable.Entry> producers, FollowerEvent done) {

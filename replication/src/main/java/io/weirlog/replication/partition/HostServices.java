@@ -3,6 +3,7 @@ package io.weirlog.replication.partition;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.LeaderLinks;
@@ -29,6 +30,7 @@ public record HostServices(
         RepairQueue repairs,
         Supplier<Optional<ArchiveCache>> archive,
         KnownWatermarks watermarks,
+        KeptTails tails,
         ReplicationStats stats) {
     /// The clock's monotonic time.
     public long nowMillis() {

@@ -24,7 +24,7 @@ interface PartitionContext {
     void storageFailed(IOException failure);
 
     /// The disk has too little room for the role: the partition is out of service until there is some.
-    void outOfRoom(String message);
+    void outOfRoom(String message, long neededBytes);
 
     /// The log was synced.
     void synced();

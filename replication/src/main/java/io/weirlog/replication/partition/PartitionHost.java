@@ -444,8 +444,8 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     }
 
     @Override
-    public void outOfRoom(String message) {
-        diskFailures.outOfRoom(message);
+    public void outOfRoom(String message, long neededBytes) {
+        diskFailures.outOfRoom(message, neededBytes);
     }
 
     @Override

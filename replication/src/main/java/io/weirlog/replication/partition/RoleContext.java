@@ -22,7 +22,7 @@ interface RoleContext {
     void storageFailed(IOException failure);
 
     /// The disk has too little room for this role, which has ended when this returns.
-    void outOfRoom(String message);
+    void outOfRoom(String message, long neededBytes);
 
     /// No file could be opened for what the role had to do, and nothing is broken: the role ends, and begins anew with
     /// a later tick.

@@ -9,6 +9,7 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.IsrProposal;
 import io.weirlog.replication.core.LeaderEvent;
 import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.directory.KeptTails;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -174,6 +175,11 @@ final class RoleManager implements RoleContext {
                     openLog.logEndOffset(),
                     promoted.archivedEnd());
         }
+        if (openLog.logEndOffset().isAfter(openLog.logStartOffset())
+                && !openLog.logEndOffset().isBefore(promoted.archivedEnd())) {
+            // The log is not merely behind the archive, so it has records of another history (R13).
+            services.tails().keep(promoted.id().topicId(), openLog, openLog.logStartOffset(), KeptTails.Risk.UNSURE);
+        }
         // The saved watermark goes first: after a crash it would mark the emptied log as damaged.
         services.watermarks().distrust(promoted.id(), openLog);
         services.watermarks().cut(promoted.id(), openLog);
@@ -255,8 +261,8 @@ final class RoleManager implements RoleContext {
     }
 
     @Override
-    public void outOfRoom(String message) {
-        host.outOfRoom(message);
+    public void outOfRoom(String message, long neededBytes) {
+        host.outOfRoom(message, neededBytes);
     }
 
     @Override

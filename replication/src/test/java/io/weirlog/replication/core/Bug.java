@@ -91,6 +91,12 @@ public enum Bug {
     SHORT_LOG_TRUSTED,
     /// R10: a data directory from an older copy counts as complete.
     OLDER_DIRECTORY_TRUSTED,
+    /// R2: the first complete replica that returns from a crash leads, although another one has more.
+    CRASHED_LOGS_NOT_COMPARED,
+    /// R12: an unclean election goes by the order of the replicas, whatever their logs hold.
+    ELECTED_BY_POSITION,
+    /// A partition stays without a leader although all its replicas are back from a power failure.
+    POWER_FAILURE_NEEDS_OPERATOR,
     /// KIP-890: a batch that comes after the end of its transaction begins one that nobody ends.
     TRANSACTION_BEGINS_UNCONFIRMED,
     /// That a transaction is open was said before its marker came, and counts for the batch after it.

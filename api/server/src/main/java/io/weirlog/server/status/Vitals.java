@@ -2,6 +2,7 @@ package io.weirlog.server.status;
 
 import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.internal.v1.BrokerVitals;
+import io.weirlog.internal.v1.KeptTail;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +24,8 @@ public record Vitals(
         List<Room> rooms,
         Map<String, Long> lateDirectories,
         Map<String, Long> scrubAges,
-        ArchiveVitals archive) {
+        ArchiveVitals archive,
+        List<KeptTail> keptTails) {
     public static final Vitals UNKNOWN = of(BrokerVitals.getDefaultInstance());
 
     /// @param hoursToFull infinite if the disk does not fill
@@ -52,6 +54,7 @@ public record Vitals(
     public Vitals {
         refusedInputs = Map.copyOf(refusedInputs);
         rooms = List.copyOf(rooms);
+        keptTails = List.copyOf(keptTails);
         lateDirectories = Map.copyOf(lateDirectories);
         scrubAges = Map.copyOf(scrubAges);
     }
@@ -75,7 +78,8 @@ public record Vitals(
                         .toList(),
                 message.getLateDirectoriesMap(),
                 message.getScrubAgesMap(),
-                message.getArchive());
+                message.getArchive(),
+                message.getKeptTailsList());
     }
 
     BrokerVitals message() {
@@ -88,6 +92,7 @@ public record Vitals(
                 .putAllRefusedInputs(refusedInputs)
                 .putAllLateDirectories(lateDirectories)
                 .putAllScrubAges(scrubAges)
+                .addAllKeptTails(keptTails)
                 .setArchive(archive);
         rooms.forEach(room -> message.addRoomsBuilder()
                 .setDirectory(room.directory())

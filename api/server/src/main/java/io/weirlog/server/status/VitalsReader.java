@@ -2,12 +2,15 @@ package io.weirlog.server.status;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.internal.v1.KeptTail;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.BadInput;
 import io.weirlog.server.partition.TopicLookup;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +25,7 @@ public final class VitalsReader {
     private static final double HOURS_MIN = 24;
     private static final String DISK_LATE = "weirlog.disk.late";
     private static final int TOPICS_MAX = 3;
+    private static final int TAILS_MAX = 100;
     /// Who looks for the cause of an alert comes within that time.
     private static final Duration REFUSED_LATELY = Duration.ofHours(1);
 
@@ -49,7 +53,22 @@ public final class VitalsReader {
                 rooms(),
                 lateDirectories(),
                 scrubAges(),
-                archive.now());
+                archive.now(),
+                keptTails());
+    }
+
+    private List<KeptTail> keptTails() {
+        return partitions.disks().keptTails().stream()
+                .map(tail -> KeptTail.newBuilder()
+                        .setDirectory(tail.directory().toString())
+                        .setStartOffset(tail.startOffset())
+                        .setEndOffset(tail.endOffset())
+                        .setLost(tail.risk() == KeptTails.Risk.LOST
+                                && topics.image().topic(tail.topicId()).isPresent())
+                        .build())
+                .sorted(Comparator.comparing(tail -> !tail.getLost()))
+                .limit(TAILS_MAX)
+                .toList();
     }
 
     private Map<String, Long> scrubAges() {

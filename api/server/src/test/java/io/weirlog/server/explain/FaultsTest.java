@@ -111,7 +111,8 @@ class FaultsTest {
                         List.of(),
                         Map.of("/data/a", 4_200L),
                         Map.of(),
-                        ArchiveVitals.getDefaultInstance()))
+                        ArchiveVitals.getDefaultInstance(),
+                        List.of()))
                 .says(TWO, WELL);
         var told = Words.of(Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER)
                 .findings()
@@ -288,7 +289,8 @@ class FaultsTest {
                         new Vitals.Room("/data/c", 50 * gib, 100 * gib, 25, Map.of(), 0)),
                 Map.of(),
                 Map.of("/data/a", 14 * 86_400L, "/data/b", 14 * 86_400L + 1),
-                ArchiveVitals.getDefaultInstance());
+                ArchiveVitals.getDefaultInstance(),
+                List.of());
         scene.with(vitals).says(TWO, WELL);
         var told = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER).findings().stream()
                 .map(Words::of)

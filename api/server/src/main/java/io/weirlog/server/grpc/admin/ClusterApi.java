@@ -21,6 +21,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.explain.ArchiveCauses;
 import io.weirlog.server.explain.HealCauses;
+import io.weirlog.server.explain.CutRecords;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.QuotaCauses;
 import io.weirlog.server.explain.Snapshot;
@@ -198,6 +199,7 @@ public final class ClusterApi {
         var answer = CheckHealthResponse.newBuilder()
                 .addAllProblems(ClusterHealth.problems(snapshot, Instant.now()))
                 .addAllNotices(notices)
+                .addAllNotices(CutRecords.notices(snapshot))
                 .addAllNotices(TlsCauses.notices(snapshot))
                 .addAllNotices(StrayNotices.of(snapshot))
                 .addAllNotices(HealCauses.notices(snapshot))

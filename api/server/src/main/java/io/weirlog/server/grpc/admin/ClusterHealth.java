@@ -5,6 +5,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
 import io.weirlog.server.explain.ClusterFinding;
+import io.weirlog.server.explain.CutRecords;
 import io.weirlog.server.explain.DamageWords;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.PartitionCauses;
@@ -49,6 +50,7 @@ final class ClusterHealth {
                     "no active controller: the metadata cannot be changed");
         }
         health.addLeaderless();
+        CutRecords.problem(snapshot).ifPresent(health.problems::add);
         health.addReported();
         health.addReplicas();
         return health.problems;

@@ -1,0 +1,201 @@
+package io.weirlog.deploy.cluster;
+
+import static io.weirlog.deploy.cluster.Restarts.copy;
+import static io.weirlog.deploy.cluster.Restarts.delete;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.HealthProblem;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.PartitionDescription;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Networks;
+import io.weirlog.deploy.Run;
+import io.weirlog.deploy.Tool;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Two brokers crash, and return with different logs. Each start has another boot id, as after a power failure.
+@Tag("long")
+@Timeout(600)
+@Needs(Tool.MOUNTS)
+class ElectionByLogsTest {
+    private static final int CONTROLLER = 3;
+    private static final String SYNCED = "fsync";
+    private static final String CACHED = "page-cache";
+    private static final String WATERMARKS = "high-watermark-checkpoint";
+
+    @TempDir
+    private Path folder;
+
+    private ServerProcesses servers;
+    private WeirlogClient client;
+
+    @BeforeEach
+    void start() throws Exception {
+        var net = "127.91." + Networks.claim() + ".";
+        var script = "cat /proc/sys/kernel/random/uuid >\"$0\" && mount --bind \"$0\" /proc/sys/kernel/random/boot_id"
+                + " && exec \"$@\"";
+        servers = new ServerProcesses(
+                folder,
+                CONTROLLER,
+                id -> net + id,
+                id -> List.of(
+                        "unshare",
+                        "--mount",
+                        "sh",
+                        "-c",
+                        script,
+                        folder.resolve("boot-" + id).toString()),
+                List.of("http.port=off", "broker.session.timeout.ms=5000", "reassignment.bytes.per.second=20000"));
+        servers.launchController(CONTROLLER);
+        start(1, 2);
+        client = WeirlogClient.builder()
+                .bootstrap(List.of(servers.address(1), servers.address(2)))
+                .build();
+    }
+
+    @AfterEach
+    void stop() {
+        servers.close();
+        client.close();
+    }
+
+    @Test
+    void theLongerLogLeadsAndIsKeptAsideIfItComesTooLate() throws Exception {
+        for (var topic : List.of(SYNCED, CACHED)) {
+            client.admin()
+                    .createTopic(new NewTopic(topic, 1, 2, Map.of("durability", topic, "min.insync.replicas", "2")));
+            write(topic, 0, 30, "");
+            copy(log(1, topic), folder.resolve(topic));
+            write(topic, 30, 60, "");
+        }
+        crashAndShortenTheFirst();
+        start(1, 2);
+        assertServes(SYNCED, 60);
+        assertServes(CACHED, 60);
+        await(this::health, () -> health().isEmpty());
+
+        crashAndShortenTheFirst();
+        start(1);
+        await("one synced replica to suffice", () -> partition(SYNCED).leader().isPresent());
+        assertTrue(health().contains("Bring back the replicas on broker 2."), this::health);
+        start(2);
+        assertServes(CACHED, 60);
+        assertServes(SYNCED, 30);
+        var words = "broker 2 keeps offsets 30 to 59 in ";
+        await(this::health, () -> health().contains(words));
+        var kept = health().lines()
+                .filter(line -> line.contains(words))
+                .findFirst()
+                .orElseThrow()
+                .replace(words, "")
+                .strip();
+        assertEquals(
+                30,
+                weirlog("log", "export", SYNCED, kept).stream()
+                        .filter(line -> line.startsWith("{"))
+                        .count());
+        delete(Path.of(kept));
+        await(this::health, () -> health().isEmpty());
+    }
+
+    @Test
+    void anUncleanElectionPrefersTheCopyOfAMoveToAnEmptyOriginal() throws Exception {
+        client.admin().createTopic(new NewTopic(SYNCED, 1, 1, Map.of()));
+        var source = partition(SYNCED).leader().orElseThrow().broker().value();
+        var target = 3 - source;
+        write(SYNCED, 0, 100, " ".repeat(50_000));
+        var address = "--bootstrap-server=" + servers.address(target);
+        weirlog("topic", "reassign", SYNCED, "--brokers=" + target, "--yes", "--no-wait", address);
+        var segment = log(target, SYNCED).resolve("0".repeat(20) + ".log");
+        await("a part of the copy", () -> Files.exists(segment) && Files.size(segment) > 0);
+        servers.run(source).kill();
+        delete(servers.dataDir(source));
+        start(source);
+        assertTrue(health().contains("broker " + source + " ends at offset 0, without"), this::health);
+        var copied =
+                new StoredLog(log(target, SYNCED)).batches(StoredLog.Age.ACTIVE).size();
+        weirlog("topic", "elect-leaders", SYNCED, "--unclean", address);
+        assertServes(SYNCED, copied);
+    }
+
+    /// The saved watermarks go too, as if the crash had come before their next checkpoint.
+    private void crashAndShortenTheFirst() throws Exception {
+        for (var id : List.of(1, 2)) {
+            servers.run(id).kill();
+            delete(log(id, SYNCED).resolveSibling(WATERMARKS));
+            delete(log(id, SYNCED).resolveSibling(WATERMARKS + ".tmp"));
+        }
+        for (var topic : List.of(SYNCED, CACHED)) {
+            delete(log(1, topic));
+            copy(folder.resolve(topic), log(1, topic));
+        }
+    }
+
+    private void start(int... brokers) throws InterruptedException {
+        IntStream.of(brokers).forEach(id -> servers.launchBroker(id, CONTROLLER));
+        for (var id : brokers) {
+            servers.awaitReady(id);
+        }
+    }
+
+    private void write(String topic, int from, int to, String padding) throws Exception {
+        try (var producer = client.producer()) {
+            for (var number = from; number < to; number++) {
+                producer.send(ProducerRecord.of(topic, number + padding)).get(30, TimeUnit.SECONDS);
+            }
+        }
+    }
+
+    private void assertServes(String topic, int count) {
+        var found = new ArrayList<String>();
+        try (var consumer = client.consumer(ConsumerOptions.builder()
+                .partition(topic, 0, StartAt.earliest())
+                .build())) {
+            await(() -> topic + " holds " + found, () -> {
+                consumer.poll(Duration.ofMillis(200))
+                        .forEach(record ->
+                                found.add(record.valueText().orElseThrow().strip()));
+                return found.size() >= count;
+            });
+        }
+        assertEquals(IntStream.range(0, count).mapToObj(Integer::toString).toList(), found);
+    }
+
+    private Path log(int broker, String topic) {
+        return servers.dataDir(broker).resolve("partitions").resolve(topic + "-0");
+    }
+
+    private PartitionDescription partition(String topic) {
+        return client.admin().describeTopic(topic).partitions().getFirst();
+    }
+
+    private String health() {
+        return client.admin().checkHealth().stream().map(HealthProblem::message).collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> weirlog(String... arguments) throws InterruptedException {
+        try (var run = Run.weirlog(arguments)) {
+            return run.success();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.weirlog.log;
+
+import io.weirlog.log.storage.SmallFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Copies the end of a log into a directory that the `weirlog log` tools read as a log. The bytes are not validated,
+/// so a damaged batch does not cost the sound ones behind it.
+final class LogTail {
+    private static final int COPY_BYTES = 1 << 20;
+
+    private LogTail() {}
+
+    /// See [PartitionLog#copyTail].
+    static void copy(LogContext context, LogView view, long from, Path target) throws IOException {
+        var storage = context.storage();
+        var cut = LogTruncator.cutAt(view, from);
+        var start = Math.max(cut.endOffset(), view.logStartOffset());
+        storage.createDirectories(target);
+        for (var i = cut.segmentIndex(); i < view.segmentCount(); i++) {
+            var isFirst = i == cut.segmentIndex();
+            var base = isFirst ? cut.endOffset() : view.segment(i).baseOffset();
+            var file = LogFileNames.segmentFile(target, base, LogFileNames.LOG);
+            copyBytes(context, view.segment(i).file(), isFirst ? cut.position() : 0, view.endPosition(i), file);
+            // Indexes are sparse, so empty ones are valid.
+            for (var suffix : List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX)) {
+                storage.openForWrite(LogFileNames.segmentFile(target, base, suffix))
+                        .close();
+            }
+        }
+        if (context.offsetsMayHaveGaps()) {
+            OffsetFile.FIRST_DIRTY.write(storage, target, start);
+        }
+        OffsetFile.LOG_START.write(storage, target, start);
+        SmallFiles.replace(
+                storage,
+                target.resolve(LogFileNames.METADATA),
+                PartitionMetadataFile.content(context.identity().id().topicId()));
+        storage.syncDirectory(target);
+    }
+
+    /// Replaces the content of `target` by a part of a segment's file, and syncs it.
+    static void copyBytes(LogContext context, Path source, int from, int to, Path target) throws IOException {
+        var chunk = ByteBuffer.allocate(Math.min(to - from, COPY_BYTES));
+        try (var in = SegmentFile.open(context, source);
+                var out = context.storage().openForWrite(target)) {
+            out.truncate(0);
+            for (var at = from; at < to; at += chunk.limit()) {
+                chunk.clear().limit(Math.min(chunk.capacity(), to - at));
+                in.read(at, chunk);
+                out.write(at - from, chunk.flip());
+            }
+            out.syncData();
+        }
+    }
+}

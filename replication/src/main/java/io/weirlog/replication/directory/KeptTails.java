@@ -1,0 +1,117 @@
+package io.weirlog.replication.directory;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.log.PartitionLog;
+import io.weirlog.log.storage.DeletedDirectory;
+import io.weirlog.log.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps copies of the records that replicas had to cut although they may have been acknowledged (R13). Only an
+/// operator deletes them.
+///
+/// ```
+/// cut.stray/<risk>_<topic id>_<last epoch>_<first offset>_<end offset>/orders-3/
+/// ```
+///
+/// Every version leaves a `*.stray` directory alone. The name identifies the records, so a repeated cut makes no second
+/// copy. An unfinished copy has the name of a deleted log, which the next start removes.
+public final class KeptTails {
+    static final String FOLDER = "cut.stray";
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeptTails.class);
+    private static final Pattern NAME = Pattern.compile(
+            "(lost|unsure)_(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})_\\d+_(\\d{1,18})_(\\d{1,18})");
+
+    public enum Risk {
+        /// There is evidence that the leader lacks acknowledged records.
+        LOST,
+        /// The replica cannot rule that out.
+        UNSURE
+    }
+
+    public record Tail(Path directory, Risk risk, TopicId topicId, long startOffset, long endOffset) {}
+
+    private final Storage storage;
+    private final Map<Path, List<Tail>> found = new ConcurrentSkipListMap<>();
+
+    public KeptTails(Storage storage) {
+        this.storage = storage;
+    }
+
+    /// Copies the log's records from an offset on. The copy is durable on return.
+    public void keep(TopicId topicId, PartitionLog log, Offset from, Risk risk) throws IOException {
+        var root = StorageFailures.folderOf(log.directory());
+        var end = log.logEndOffset();
+        var parent = root.resolve(FOLDER)
+                .resolve(risk.name().toLowerCase(Locale.ROOT) + "_" + topicId.value() + "_"
+                        + log.latestEpoch().map(LeaderEpoch::value).orElse(0) + "_" + from.value() + "_" + end.value());
+        var target = parent.resolve(String.valueOf(log.directory().getFileName()));
+        if (!storage.exists(target)) {
+            copy(log, from, parent, target);
+        }
+        for (var directory : List.of(parent, root.resolve(FOLDER), root)) {
+            storage.syncDirectory(directory);
+        }
+        LOG.warn(
+                "the records from offset {} to {} may have been acknowledged, and are kept in {} (R13)",
+                from,
+                end,
+                target);
+    }
+
+    private void copy(PartitionLog log, Offset from, Path parent, Path target) throws IOException {
+        var unfinished = DeletedDirectory.of(log.directory());
+        try {
+            log.copyTail(from, unfinished);
+            storage.createDirectories(parent);
+            storage.rename(unfinished, target);
+        } catch (IOException e) {
+            try {
+                DeletedDirectory.delete(storage, unfinished);
+            } catch (IOException also) {
+                e.addSuppressed(also);
+            }
+            throw e;
+        }
+    }
+
+    /// Lists the copies of a data directory for [#all]. It waits for the disk.
+    public void scan(Path root) {
+        found.put(root, in(storage, root));
+    }
+
+    /// The copies as of the last scans.
+    public List<Tail> all() {
+        return found.values().stream().flatMap(List::stream).toList();
+    }
+
+    static List<Tail> in(Storage storage, Path root) {
+        var tails = new ArrayList<Tail>();
+        for (var name : StrayDirectories.names(storage, root.resolve(FOLDER))) {
+            var parts = NAME.matcher(name);
+            var parent = root.resolve(FOLDER).resolve(name);
+            if (parts.matches()) {
+                StrayDirectories.names(storage, parent)
+                        .forEach(partition -> tails.add(new Tail(
+                                parent.resolve(partition),
+                                Risk.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
+                                new TopicId(UUID.fromString(parts.group(2))),
+                                Long.parseLong(parts.group(3)),
+                                Long.parseLong(parts.group(4)))));
+            }
+        }
+        return tails;
+    }
+}

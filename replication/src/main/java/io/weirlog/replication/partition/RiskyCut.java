@@ -1,0 +1,62 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.replication.core.LogOutline;
+import io.weirlog.replication.directory.KeptTails.Risk;
+import java.util.Optional;
+
+/// A follower's cut that may remove acknowledged records (R13).
+///
+/// The watermark alone cannot tell, because a follower's lags, and a saved one is seconds old. But a leader that took
+/// over cleanly in the epoch right after the records has all that were acknowledged. If an epoch lies between, the
+/// partition may have had no leader, and this one may have returned from a crash with less than it had.
+///
+/// | The records | Risk |
+/// |---|---|
+/// | precede an unclean election, or lie below the watermark of a log that is not compacted | lost |
+/// | are at least two epochs old, and the replica is still eligible, so too few others follow the leader | lost |
+/// | are at least two epochs old otherwise | unsure |
+/// | may precede an unclean election that the feature level does not record | unsure |
+/// | lie below the watermark of a complete replica, whose log is compacted | unsure |
+/// | lie before the leader's start | none, or unsure after an unclean election |
+///
+/// @param from the first offset to keep
+record RiskyCut(Offset from, Risk risk) {
+    /// @param cut the offset from which on the log loses its records
+    static Optional<RiskyCut> of(
+            PartitionAssignment assignment, BrokerId self, LogOutline log, Offset highWatermark, Offset cut) {
+        if (!log.start().isBefore(log.end())) {
+            return Optional.empty();
+        }
+        var elections = assignment.elections();
+        var isOverruled = elections
+                .cleanSince()
+                .filter(epoch -> endsBefore(log, epoch.value()))
+                .isPresent();
+        var from = cut.isBefore(log.start()) ? log.start() : cut;
+        if (!from.isBefore(log.end())) {
+            return isOverruled && from.isAfter(log.end())
+                    ? Optional.of(new RiskyCut(log.start(), Risk.UNSURE))
+                    : Optional.empty();
+        }
+        var isCommitted = from.isBefore(highWatermark);
+        var isOld = endsBefore(log, assignment.leaderEpoch().value() - 1);
+        if (isOverruled
+                || (isCommitted && !assignment.logConfig().wasCompacted())
+                || (isOld && elections.eligible().contains(self))) {
+            return Optional.of(new RiskyCut(from, Risk.LOST));
+        }
+        var mayBeOverruled = elections.unclean() && elections.cleanSince().isEmpty() && !assignment.isComplete(self);
+        return isOld || mayBeOverruled || (isCommitted && assignment.isComplete(self))
+                ? Optional.of(new RiskyCut(from, Risk.UNSURE))
+                : Optional.empty();
+    }
+
+    /// Whether all records are of earlier epochs.
+    private static boolean endsBefore(LogOutline log, int epoch) {
+        return epoch > 0
+                && !log.endOfEpoch(new LeaderEpoch(epoch - 1)).endOffset().isBefore(log.end());
+    }
+}

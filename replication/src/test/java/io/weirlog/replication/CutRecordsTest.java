@@ -1,0 +1,98 @@
+package io.weirlog.replication;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.log.LogConfig;
+import io.weirlog.log.inspect.LogFiles;
+import io.weirlog.log.inspect.LogVerifier;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.directory.KeptTails;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/// The first broker has records beyond its watermark that the next leader lacks.
+class CutRecordsTest extends ThreeBrokers {
+    private int commonBytes;
+
+    private byte[] writeTail(int batches, int valueBytes) throws Exception {
+        lagMax = Duration.ofMinutes(1);
+        start(LogConfig.defaults(), 1);
+        appended(ONE);
+        awaitSameLogs(ALL, 2);
+        commonBytes = segment(ONE).length;
+        for (var id : List.of(TWO, THREE)) {
+            broker(id).close();
+        }
+        for (var i = 0; i < batches; i++) {
+            var builder = new RecordBatchBuilder(Compression.NONE, 128);
+            builder.append(System.currentTimeMillis(), null, new byte[valueBytes], List.of());
+            append(ONE, Acks.LEADER, builder).get(20, TimeUnit.SECONDS);
+        }
+        start(TWO);
+        start(THREE);
+        return Arrays.copyOfRange(segment(ONE), commonBytes, segment(ONE).length);
+    }
+
+    @Test
+    void anOrdinaryFailoverKeepsNothing() throws Exception {
+        writeTail(1, 10);
+        controller().restartWith(List.of(TWO));
+        await(() -> segment(ONE).length == commonBytes);
+        assertFalse(Files.exists(folder.resolve("1/cut.stray")));
+    }
+
+    @Test
+    void aDoubtfulTailIsCutOnlyOnceThereIsRoomToKeepIt() throws Exception {
+        var tail = writeTail(3, 700_000);
+        full.add(ONE);
+        electTheSecondAfterAnOutage();
+        await(() -> highWatermark(ONE) < 0);
+        assertEquals(commonBytes + tail.length, segment(ONE).length);
+        assertTrue(broker(ONE).hosted().soundLog(ID).isPresent(), "an election would not see this log");
+
+        full.clear();
+        await(() -> segment(ONE).length == commonBytes);
+        broker(ONE).close();
+        start(ONE);
+        broker(ONE).assignments().quarantineUnexpected(Set.of("orders-0"));
+        var kept = broker(ONE).disks().keptTails();
+        var directory = kept.getFirst().directory();
+        assertEquals(List.of(new KeptTails.Tail(directory, KeptTails.Risk.UNSURE, ID.topicId(), 2, 11)), kept);
+        var files = LogFiles.find(directory).getFirst();
+        assertEquals(-1, Arrays.mismatch(tail, Files.readAllBytes(files.segmentFile(2, LogFiles.LOG))));
+        assertEquals(List.of(), LogVerifier.verify(files, false, _ -> {}));
+    }
+
+    @Test
+    void aCompactedLogIsKeptBeforeItStartsOverForAnEmptyLeader() throws Exception {
+        start(LogConfig.builder().compacted(true).wasCompacted(true).build(), 1);
+        appended(ONE);
+        awaitSameLogs(ALL, 2);
+        var whole = segment(ONE);
+        broker(TWO).close();
+        Files.move(folder.resolve("2"), folder.resolve("lost"));
+        start(TWO);
+        electTheSecondAfterAnOutage();
+        await(() -> segment(ONE).length == 0 && !broker(ONE).disks().keptTails().isEmpty());
+        var files = LogFiles.find(broker(ONE).disks().keptTails().getFirst().directory())
+                .getFirst();
+        assertEquals(-1, Arrays.mismatch(whole, Files.readAllBytes(files.segmentFile(0, LogFiles.LOG))));
+    }
+
+    private void electTheSecondAfterAnOutage() {
+        withoutController.addAll(ALL);
+        controller().restartWith(List.of(THREE));
+        withoutController.clear();
+        controller().restartWith(List.of(TWO));
+    }
+}
