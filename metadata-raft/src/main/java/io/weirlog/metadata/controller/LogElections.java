@@ -211,8 +211,22 @@ public final class LogElections {
     /// Returns whether a complete replica of the partition is about to serve, so that no other should be elected.
     private boolean judgeHeld(MetadataImage image, TopicPartition id, LogChoice choice, Proposals proposals) {
         var partition = image.partition(id).orElseThrow();
+        var crashed = partition.replicas().stream()
+                .filter(replica -> returns.isStartingAfterCrash(image, replica))
+                .toList();
+        // A shorter log leaves before any other leads, even if its broker is not ready. It would stay eligible.
+        var shorter = crashed.stream()
+                .filter(replica -> choice.afterCrash(replica) instanceof Verdict.Leaves)
+                .findFirst();
+        if (shorter.isPresent() && isAwaited(id)) {
+            proposals
+                    .leaving()
+                    .computeIfAbsent(shorter.get(), _ -> new ArrayList<>())
+                    .add(without(image, id, shorter.get()));
+            return true;
+        }
         boolean isAnyHeld = false;
-        for (var replica : partition.replicas()) {
+        for (var replica : crashed) {
             var hold = holds.get(replica);
             if (hold == null || hold.open().isEmpty()) {
                 continue;
@@ -220,16 +234,15 @@ public final class LogElections {
             isAnyHeld |= LogChoice.isComplete(partition, replica);
             switch (choice.afterCrash(replica)) {
                 case Verdict.MayLead() -> hold.open().remove(id);
-                case Verdict.Waits() -> {}
+                case Verdict.Waits(), Verdict.Leaves() -> {}
                 case Verdict.YieldsTo(var other) -> proposals.leaders().put(id, other);
-                case Verdict.Leaves() ->
-                    proposals
-                            .leaving()
-                            .computeIfAbsent(replica, _ -> new ArrayList<>())
-                            .add(without(image, id, replica));
             }
         }
         return isAnyHeld;
+    }
+
+    private boolean isAwaited(TopicPartition id) {
+        return holds.values().stream().anyMatch(hold -> hold.open().contains(id));
     }
 
     private static IsrChange without(MetadataImage image, TopicPartition id, BrokerId replica) {

@@ -102,6 +102,18 @@ class LogElectionsTest {
     }
 
     @Test
+    void aShorterLogLeavesBeforeItsBrokerIsReady() {
+        failAll(4, Map.of());
+        returns(ONE, 30);
+        returns(TWO, 60);
+        assertTrue(elections.holds(image(), TWO, nowMillis));
+        var survey = elections.nextSurvey(image(), nowMillis).orElseThrow();
+        assertTrue(
+                elections.decide(image(), survey, reports, nowMillis).leaving().containsKey(ONE));
+        assertTrue(elections.holds(image(), TWO, nowMillis));
+    }
+
+    @Test
     void oneSyncedReplicaSufficesAfterTheWait() {
         failAll(4, Map.of());
         returns(ONE, 30);
