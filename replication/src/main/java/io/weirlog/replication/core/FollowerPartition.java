@@ -29,8 +29,8 @@ import java.util.List;
 /// Following     Assigned                         DeleteRecordsBefore, if that is still due   Following
 /// Cutting       LogCut                           Send: Open                                  Opening
 /// Following     Received: Batches                Append                                      Following
-///               Appended                         Ack (page-cache) or SyncLog (fsync), watermark
-///               Synced                           Ack (fsync)
+///               Appended                         Ack (page-cache) or SyncLog, watermark
+///               Synced                           Ack (fsync, JoiningCopy)
 ///               Received: Moved                  watermark, DeleteRecordsBefore
 ///               Received: Probe                  Send: StillFollows
 ///               Received: Refused                                                            Waiting
@@ -70,6 +70,7 @@ public class FollowerPartition {
     private final Options options;
     private final LogOutline log;
     private final CommittedRecords committed;
+    private final JoiningCopy copy;
     private State state = State.DISCONNECTED;
     private boolean hasRoom = true;
     private StreamSession session;
@@ -91,6 +92,7 @@ public class FollowerPartition {
         this.options = options;
         this.log = log;
         this.committed = new CommittedRecords(log);
+        this.copy = new JoiningCopy(log, options.leaderEpoch());
         this.session = lastSession;
         this.nowMillis = nowMillis;
         var atMost = earlier(knownHighWatermark, log.end());
@@ -132,6 +134,7 @@ public class FollowerPartition {
             case FollowerEvent.Received(var message) when owns(message) -> onMessage(message, effects);
             case FollowerEvent.Received stale -> {}
             case FollowerEvent.Assigned assigned -> {
+                copy.assigned(assigned.complete());
                 if (committed.assigned(assigned) && state == State.KEEPING) {
                     open(effects);
                 } else if (state == State.FOLLOWING) {
@@ -205,6 +208,7 @@ public class FollowerPartition {
         }
         state = State.FOLLOWING;
         leader = accepted.progress();
+        copy.accepted(leader.highWatermark());
         if (!hasRoom) {
             // No acknowledgement: the leader would take this replica into the in-sync set.
             adopt(effects);
@@ -311,7 +315,8 @@ public class FollowerPartition {
     }
 
     private void onAppended(List<FollowerEffect> effects) {
-        if (options.durability() == Durability.FSYNC) {
+        copy.appended(leader.highWatermark());
+        if (needsSync()) {
             effects.add(new FollowerEffect.SyncLog());
         }
         acknowledge(effects);
@@ -320,11 +325,12 @@ public class FollowerPartition {
         }
     }
 
+    private boolean needsSync() {
+        return options.durability() == Durability.FSYNC || copy.awaitsSync(leader.highWatermark());
+    }
+
     Offset safeEnd() {
-        return switch (options.durability()) {
-            case FSYNC -> earlier(log.syncedEnd(), log.end());
-            case PAGE_CACHE -> log.end();
-        };
+        return needsSync() ? earlier(log.syncedEnd(), log.end()) : log.end();
     }
 
     private void acknowledge(List<FollowerEffect> effects) {

@@ -1,5 +1,6 @@
 package io.weirlog.replication.partition;
 
+import io.weirlog.common.Durability;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
@@ -87,10 +88,16 @@ final class ReplicaLog {
         }
     }
 
+    /// A log with `durability=page-cache` may have a whole segment to sync, which must not hold up others' appends.
     void requestSync() {
         var ticket = syncTicket;
-        if (ticket != null) {
+        if (ticket == null) {
+            return;
+        }
+        if (host.assignment().logConfig().durability() == Durability.FSYNC) {
             ticket.request();
+        } else {
+            ticket.flush();
         }
     }
 

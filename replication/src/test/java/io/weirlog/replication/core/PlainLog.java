@@ -11,6 +11,7 @@ final class PlainLog implements LogOutline {
 
     long start = 10;
     long end = 100;
+    long synced = Long.MAX_VALUE;
 
     @Override
     public Offset droppedDeletesEnd() {
@@ -34,7 +35,7 @@ final class PlainLog implements LogOutline {
 
     @Override
     public Offset syncedEnd() {
-        return end();
+        return new Offset(Math.min(synced, end));
     }
 
     @Override

@@ -1,0 +1,54 @@
+package io.weirlog.replication.core;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import java.util.Optional;
+
+/// Keeps a follower with `durability=page-cache` out of the in-sync set until its copy is durable (R8). Once it is in
+/// sync, a reassignment may delete the replicas that synced those records long ago.
+///
+/// The follower syncs when it has caught up, and holds back the acknowledgement that would let it join. Later records
+/// do not wait for a sync, because a follower that is always one sync behind might never reach a busy leader.
+final class JoiningCopy {
+    private final LogOutline log;
+    private final LeaderEpoch leaderEpoch;
+    private boolean isJoining;
+    private Optional<Offset> caughtUpAt = Optional.empty();
+
+    JoiningCopy(LogOutline log, LeaderEpoch leaderEpoch) {
+        this.log = log;
+        this.leaderEpoch = leaderEpoch;
+    }
+
+    void assigned(boolean complete) {
+        isJoining = !complete;
+        if (complete) {
+            caughtUpAt = Optional.empty();
+        }
+    }
+
+    /// The log may have been cut or have fallen behind since the last session.
+    void accepted(Offset leaderWatermark) {
+        caughtUpAt = Optional.empty();
+        appended(leaderWatermark);
+    }
+
+    /// A new leader's watermark may be old, so only a record of its epoch shows that all earlier ones are here.
+    void appended(Offset leaderWatermark) {
+        if (couldJoin(leaderWatermark)
+                && caughtUpAt.isEmpty()
+                && log.latestEpoch().equals(Optional.of(leaderEpoch))) {
+            caughtUpAt = Optional.of(log.end());
+        }
+    }
+
+    /// Whether only synced records may be acknowledged.
+    boolean awaitsSync(Offset leaderWatermark) {
+        return couldJoin(leaderWatermark)
+                && caughtUpAt.map(log.syncedEnd()::isBefore).orElse(true);
+    }
+
+    private boolean couldJoin(Offset leaderWatermark) {
+        return isJoining && !log.end().isBefore(leaderWatermark);
+    }
+}
