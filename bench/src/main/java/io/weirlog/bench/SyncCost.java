@@ -15,6 +15,7 @@ import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -86,6 +87,7 @@ public final class SyncCost extends Benchmark {
     private void measure(Path folder, int count) throws IOException, InterruptedException {
         var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(folder)),
+                AbsentDirectories.NONE,
                 2,
                 2 * inFlight + 1024,
                 new SyncConfig(syncThreads, !eachByItself),

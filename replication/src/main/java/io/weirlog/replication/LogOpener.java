@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 final class LogOpener {
     private static final Logger LOG = LoggerFactory.getLogger(LogOpener.class);
 
+    private final BrokerId self;
     private final Storage storage;
     private final DataDirectories directories;
     private final KnownWatermarks watermarks;
@@ -43,7 +44,11 @@ final class LogOpener {
     /// The log stays closed while another replica may have more.
     record KeptOut(ShortLog found) implements Result {}
 
+    /// The log is neither created nor opened until another replica leads (L10).
+    record Uncertain(String reason) implements Result {}
+
     LogOpener(BrokerId self, ReplicaDisks disks, LogDisposal disposal, DiskThreads threads, DelayedTasks later) {
+        this.self = self;
         this.storage = disks.logStorage;
         this.directories = disks.directories;
         this.watermarks = disks.watermarks;
@@ -55,6 +60,12 @@ final class LogOpener {
 
     /// Asks the host for its assignment at each step, because the metadata may change while a log is recovered.
     Result open(Path directory, PartitionHost host) throws IOException {
+        var doubt = directories.uncertain().doubtAbout(directory);
+        if (doubt.isPresent() && !host.assignment().onlyFollows(self)) {
+            LOG.error("{} is offline until another replica leads: {} (L10)", host.name(), doubt.get());
+            return new Uncertain(doubt.get());
+        }
+        directories.quarantineCopiesOf(directory);
         var missing = shortLogs.ofMissing(directory, host.assignment());
         if (missing.isPresent() && shortLogs.keepsOut(missing.get(), host.assignment())) {
             return new KeptOut(missing.get());

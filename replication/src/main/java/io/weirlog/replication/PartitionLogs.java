@@ -173,6 +173,11 @@ final class PartitionLogs implements PartitionHost.Disk {
         try {
             switch (opener.open(directory, host)) {
                 case LogOpener.KeptOut(var found) -> stayOutFor(found, host);
+                case LogOpener.Uncertain(var reason) -> {
+                    Runnable open = () -> openLater(directory, host);
+                    inOwnersThread(host, () -> host.diskFailures().stopUntilAnotherLeads(reason, open));
+                    turns.leave(host);
+                }
                 case LogOpener.Opened(var log, var watermark) -> {
                     inOwnersThread(host, () -> hand(log, watermark, host));
                     return log.sizeBytes();

@@ -109,6 +109,7 @@ final class PeriodicTasks {
     }
 
     private void noteWatermarks(Path folder) {
+        directories.uncertain().forgetUnneeded();
         try {
             Map<TopicPartition, Supplier<PartitionView>> views = new HashMap<>();
             hosted.all().forEach(host -> views.put(host.assignment().id(), host::view));

@@ -120,6 +120,7 @@ public final class ReplicaAssignments {
     private void release(TopicPartition id, Consumer<PartitionHost> disposal) {
         var host = hosted.remove(id);
         if (host.isPresent() && !hosted.isClosing()) {
+            directories.uncertain().settle(host.get().name());
             disposal.accept(host.get());
         }
     }

@@ -52,7 +52,7 @@ public final class ReplicaDisks {
             Collection<PartitionHost> hosts,
             Consumer<Throwable> allGone)
             throws IOException {
-        this.directories = DataDirectories.scan(disks, config.dataDirectories());
+        this.directories = DataDirectories.scan(disks, config.dataDirectories(), config.absent());
         this.failedSyncs = FailedSyncs.read(disks, directories);
         this.storage = new WatchedSyncs(disks, failedSyncs);
         this.config = config;
@@ -87,6 +87,11 @@ public final class ReplicaDisks {
     /// The data directories, with the reason of those that are out of service.
     public Map<Path, Optional<String>> dataDirectories() {
         return directories.states();
+    }
+
+    /// See `UncertainLogs.problems`.
+    public List<String> uncertainDirectories() {
+        return directories.uncertain().problems();
     }
 
     /// The data directories as they were at the start, with their ids.

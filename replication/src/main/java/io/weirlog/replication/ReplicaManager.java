@@ -105,7 +105,7 @@ public final class ReplicaManager implements AutoCloseable {
     /// @param transport to the brokers that lead what this one follows
     /// @param controller grants changes of in-sync sets
     /// @param execution runs all of its work
-    /// @throws IOException if the data directories contradict each other
+    /// @throws IOException if a newer version wrote the data directories
     public ReplicaManager(
             BrokerId self,
             Storage storage,

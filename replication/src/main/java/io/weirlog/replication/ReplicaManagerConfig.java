@@ -1,6 +1,7 @@
 package io.weirlog.replication;
 
 import io.weirlog.log.CleanerConfig;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.sync.SyncConfig;
@@ -11,6 +12,7 @@ import java.util.OptionalLong;
 /// How this broker hosts partitions.
 ///
 /// @param dataDirectories the folders with the partitions, at least one
+/// @param absent the folders of earlier starts that are gone
 /// @param shards the number of owner threads
 /// @param shardInboxAppendsMax appends that may wait for one shard; more are refused as overload
 /// @param sync how logs are brought to stable storage
@@ -24,6 +26,7 @@ import java.util.OptionalLong;
 /// @param room what the disks have room for
 public record ReplicaManagerConfig(
         List<DataDirectory> dataDirectories,
+        AbsentDirectories absent,
         int shards,
         int shardInboxAppendsMax,
         SyncConfig sync,

@@ -20,6 +20,7 @@ import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -102,6 +103,7 @@ class BadLeaderTest {
     void start() throws Exception {
         var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(folder)),
+                AbsentDirectories.NONE,
                 1,
                 1024,
                 SyncConfig.DEFAULTS,

@@ -22,6 +22,7 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
@@ -84,6 +85,7 @@ class DirectoryMoveFaultsTest {
         var never = Duration.ofHours(1);
         var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(A), DataDirectory.of(B)),
+                AbsentDirectories.NONE,
                 1,
                 64,
                 new SyncConfig(1, false, 128 << 10),
@@ -277,7 +279,9 @@ class DirectoryMoveFaultsTest {
         disk.createDirectories(A.resolve("moved/orders-0"));
 
         var directories = DataDirectories.scan(
-                disk, List.of(DataDirectory.of(A), new DataDirectory(B, Optional.of("not mounted"))));
+                disk,
+                List.of(DataDirectory.of(A), new DataDirectory(B, Optional.of("not mounted"))),
+                AbsentDirectories.NONE);
 
         assertInstanceOf(Placement.Offline.class, directories.place("orders-0", false, Optional.empty()));
         assertTrue(disk.exists(A.resolve("moved/orders-0")));

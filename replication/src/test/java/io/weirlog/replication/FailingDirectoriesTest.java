@@ -20,6 +20,7 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -110,6 +111,7 @@ class FailingDirectoriesTest {
                 storage,
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(disk(id, "a")), DataDirectory.of(disk(id, "b"))),
+                        AbsentDirectories.NONE,
                         1,
                         1024,
                         new SyncConfig(1, true),

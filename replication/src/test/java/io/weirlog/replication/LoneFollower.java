@@ -12,6 +12,7 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.link.FromLeader;
@@ -51,6 +52,7 @@ final class LoneFollower implements DiskSpace, AutoCloseable {
         // With a second directory each shard has a thread of its own.
         var config = new ReplicaManagerConfig(
                 List.of(DataDirectory.of(folder.resolve("a")), DataDirectory.of(folder.resolve("b"))),
+                AbsentDirectories.NONE,
                 1,
                 1024,
                 new SyncConfig(1, true),

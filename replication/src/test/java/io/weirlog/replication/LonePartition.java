@@ -19,6 +19,7 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -65,6 +66,7 @@ public final class LonePartition implements AutoCloseable {
                 storage,
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
+                        AbsentDirectories.NONE,
                         2,
                         1024,
                         new SyncConfig(2, true),

@@ -20,6 +20,7 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
@@ -63,6 +64,7 @@ class SilentDiskTest {
                 disks.storage(),
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder.resolve("a")), DataDirectory.of(folder.resolve("b"))),
+                        AbsentDirectories.NONE,
                         1,
                         1024,
                         new SyncConfig(1, false),

@@ -23,6 +23,7 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
@@ -59,6 +60,7 @@ class SlowDiskTest {
                 disk.storage(),
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
+                        AbsentDirectories.NONE,
                         1,
                         1024,
                         new SyncConfig(1, false),

@@ -16,6 +16,7 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -104,6 +105,7 @@ abstract class ThreeBrokers {
                         List.of(
                                 DataDirectory.of(folder.resolve(id.toString())),
                                 DataDirectory.of(folder.resolve(id + "-second"))),
+                        AbsentDirectories.NONE,
                         1,
                         1024,
                         new SyncConfig(1, true),

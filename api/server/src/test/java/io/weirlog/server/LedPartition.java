@@ -25,6 +25,7 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -86,6 +87,7 @@ public final class LedPartition implements AutoCloseable {
                 new FileStorage(),
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
+                        AbsentDirectories.NONE,
                         1,
                         1024,
                         new SyncConfig(1, true),

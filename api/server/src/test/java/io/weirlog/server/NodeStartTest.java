@@ -149,12 +149,21 @@ class NodeStartTest {
 
     @Test
     @Tag("long")
-    void aPartitionInTwoDataDirectoriesIsRefused() throws IOException, NodeStartException {
+    void anOnlyReplicaInTwoDataDirectoriesWaitsForAChoice() throws IOException, NodeStartException {
         try (var node = TestNode.start(spread("a", "b"))) {
             node.createTopic("orders", 1, Map.of());
+            node.append("orders", 0, "one");
         }
-        Files.createDirectories(dataDir.resolve("b/partitions/orders-0"));
-        assertRefused(spread("a", "b"), "orders-0 is in two data directories");
+        var second = Files.createDirectories(dataDir.resolve("b/partitions/orders-0"));
+        try (var node = TestNode.start(spread("b", "a"))) {
+            assertTrue(node.fetch("orders", 0, 0).hasProblem());
+            var explained = node.client().admin().explain().cluster().toString();
+            assertTrue(explained.contains("add .stray to the name"), explained);
+        }
+        Files.move(second, second.resolveSibling("orders-0.stray"));
+        try (var node = TestNode.start(spread("b", "a"))) {
+            assertEquals(List.of("one"), node.values("orders", 0));
+        }
     }
 
     @Test

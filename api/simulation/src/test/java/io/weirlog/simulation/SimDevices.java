@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.IsrController;
@@ -28,6 +29,11 @@ record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
     @Override
     public List<DataDirectory> directories() {
         return node.folders().stream().map(DataDirectory::of).toList();
+    }
+
+    @Override
+    public AbsentDirectories absentDirectories() {
+        return AbsentDirectories.NONE;
     }
 
     @Override

@@ -180,6 +180,7 @@ final class SimNode {
     ReplicaManagerConfig partitionsConfig(ReplicaManagerConfig configured) {
         return new ReplicaManagerConfig(
                 folders.stream().map(DataDirectory::of).toList(),
+                configured.absent(),
                 1 + number % 2,
                 256,
                 new SyncConfig(1 + number % 2, number % 3 == 0, number * (32 << 10)),

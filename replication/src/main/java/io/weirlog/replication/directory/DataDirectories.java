@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,7 @@ public final class DataDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
 
     private final Storage storage;
+    private final UncertainLogs uncertain;
     /// Why a folder is offline; empty while it is online. In the order of the configuration.
     private final Map<Path, Optional<String>> folders = new LinkedHashMap<>();
     /// Of each partition, by the name of its directory.
@@ -56,37 +58,32 @@ public final class DataDirectories {
         }
     }
 
-    private DataDirectories(Storage storage) {
+    private DataDirectories(Storage storage, AbsentDirectories absent) {
         this.storage = storage;
+        this.uncertain = new UncertainLogs(absent);
     }
 
     /// Looks through the folders, and makes those that are not there.
-    ///
-    /// @throws IOException if a partition is in two of them
-    public static DataDirectories scan(Storage storage, List<DataDirectory> directories) throws IOException {
-        var result = new DataDirectories(storage);
+    public static DataDirectories scan(Storage storage, List<DataDirectory> directories, AbsentDirectories absent) {
+        var result = new DataDirectories(storage, absent);
         directories.forEach(directory -> result.folders.put(directory.path(), directory.problem()));
-        var doubled = new ArrayList<String>();
         var moved = new LinkedHashMap<Path, List<String>>();
         for (var folder : result.online()) {
             try {
                 storage.createDirectories(folder);
                 var found = DirectoryListing.look(storage, folder);
-                result.add(folder, found, doubled);
+                result.add(folder, found);
                 moved.put(folder, found.moved());
             } catch (IOException e) {
                 LOG.error("the data directory {} cannot be used: its partitions stay offline", folder, e);
                 result.folders.put(folder, Optional.of(e.toString()));
             }
         }
-        if (!doubled.isEmpty()) {
-            throw new IOException(String.join("; ", doubled));
-        }
         moved.forEach((folder, names) -> names.forEach(name -> result.finishSwitch(folder, name)));
         return result;
     }
 
-    /// See [DirectorySwitch]. A folder that is offline may have the copy, with later records.
+    /// See [DirectorySwitch]. A folder that is offline or absent may have the copy, with later records.
     private void finishSwitch(Path folder, String name) {
         var interrupted = new DirectorySwitch(storage, folder, name);
         var copy = places.get(name);
@@ -96,7 +93,7 @@ public final class DataDirectories {
                 storage.syncDirectory(inUse);
                 inUse = folder;
                 deleted.add(interrupted.discardOriginal());
-            } else if (online().size() == folders.size()) {
+            } else if (online().size() == folders.size() && !uncertain.hasAbsentDirectory()) {
                 interrupted.restore();
                 places.put(name, new Place(folder, 0));
                 LOG.info("{} stays in {}: its move was interrupted", name, folder);
@@ -125,16 +122,18 @@ public final class DataDirectories {
                 .toList();
     }
 
-    private void add(Path folder, DirectoryListing found, List<String> doubled) {
+    private void add(Path folder, DirectoryListing found) {
         found.foreign().forEach(name -> LOG.warn("{} is not a partition directory: ignoring it", folder.resolve(name)));
         found.deleted().forEach(name -> deleted.add(folder.resolve(name)));
         for (var name : found.inUse()) {
-            var other = places.putIfAbsent(name, new Place(folder, 0));
-            if (other != null) {
-                doubled.add("the partition " + name + " is in two data directories, " + other.folder() + " and "
-                        + folder + ": move the one that is not wanted out of the way");
+            if (places.putIfAbsent(name, new Place(folder, 0)) != null) {
+                uncertain.foundAgain(name, folder.resolve(name));
             }
         }
+    }
+
+    public UncertainLogs uncertain() {
+        return uncertain;
     }
 
     /// The folders that can be used.
@@ -190,10 +189,15 @@ public final class DataDirectories {
     /// The directories of all partitions, as far as they can be read.
     public synchronized List<Path> partitions() {
         var online = online();
-        return places.entrySet().stream()
-                .filter(place -> online.contains(place.getValue().folder()))
-                .map(place -> place.getValue().folder().resolve(place.getKey()))
+        return all().filter(directory -> online.contains(StorageFailures.folderOf(directory)))
                 .toList();
+    }
+
+    private Stream<Path> all() {
+        return places.entrySet().stream()
+                .flatMap(place -> Stream.concat(
+                        Stream.of(place.getValue().folder().resolve(place.getKey())),
+                        uncertain.copiesOf(place.getKey()).stream()));
     }
 
     /// The folder with a partition's directory, by that directory's name.
@@ -209,8 +213,16 @@ public final class DataDirectories {
 
     /// A partition has left its directory, which is no longer there under its name.
     public synchronized void left(Path directory) {
-        places.computeIfPresent(
-                nameOf(directory), (name, place) -> place.users() <= 1 ? null : place.withUsers(place.users() - 1));
+        var name = nameOf(directory);
+        if (uncertain.dropCopy(name, directory)) {
+            return;
+        }
+        places.computeIfPresent(name, (_, place) -> place.users() <= 1 ? null : place.withUsers(place.users() - 1));
+        for (var copy : uncertain.copiesOf(name)) {
+            if (places.putIfAbsent(name, new Place(StorageFailures.folderOf(copy), 0)) == null) {
+                uncertain.dropCopy(name, copy);
+            }
+        }
     }
 
     /// Takes a folder out of service until the node starts again.
@@ -244,6 +256,7 @@ public final class DataDirectories {
     /// Notes which partitions of a starting broker have no directory.
     public synchronized void expect(Set<String> names) {
         names.stream().filter(name -> !places.containsKey(name)).forEach(missing::add);
+        uncertain.foundNowhere(missing);
     }
 
     /// Whether the directory was missing at the start, and no log has been opened in it since.
@@ -253,6 +266,7 @@ public final class DataDirectories {
 
     public synchronized void opened(Path directory) {
         missing.remove(nameOf(directory));
+        uncertain.settle(nameOf(directory));
         // It may have been placed while a deleted partition of its name was moving.
         movedTo(directory);
     }
@@ -281,11 +295,19 @@ public final class DataDirectories {
     }
 
     private synchronized List<Path> unexpected(Set<String> expected) {
-        return places.entrySet().stream()
-                .filter(place -> !expected.contains(place.getKey()))
-                .map(place -> place.getValue().folder().resolve(place.getKey()))
+        return all().filter(directory -> !expected.contains(nameOf(directory)))
                 .sorted()
                 .toList();
+    }
+
+    /// Puts aside the other copies of a log that is about to be opened.
+    public void quarantineCopiesOf(Path directory) throws IOException {
+        for (var copy : uncertain.copiesOf(nameOf(directory))) {
+            if (problem(StorageFailures.folderOf(copy)).isEmpty()) {
+                LOG.warn("{} has a second copy, which is kept as {}", directory, quarantine(copy));
+                left(copy);
+            }
+        }
     }
 
     /// Puts a partition's directory aside.

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 /// its first segment or its epochs     nobody counts on this replica: an empty log takes its place (L3)
 ///   are lost beside such damage
 /// its log is missing or short (L3)    ShortLog allows it: the log is opened as it is
+/// its log may be elsewhere (L10)      another replica leads, and nobody counts on this one
 /// ```
 ///
 /// However it went out of service, it asks to be left out of the in-sync set (see [IsrSelfRemoval]). While it
@@ -127,6 +128,12 @@ public final class DiskFailureHandler {
     public void stopUntilHarmless(ShortLog found, Runnable open) {
         repair = new Repair(assignment -> found.mayServe(assignment, services.self()), open, services.nowMillis());
         host.stop("its log is damaged and offline while another replica may have more: " + found.describe());
+    }
+
+    /// The log may be in another data directory: `open` is run once this replica only follows (L10).
+    public void stopUntilAnotherLeads(String reason, Runnable open) {
+        repair = new Repair(assignment -> assignment.onlyFollows(services.self()), open, services.nowMillis());
+        host.stop(reason);
     }
 
     /// Whether a damaged replica is about to leave the complete ones. A starting broker waits for that before it asks

@@ -95,6 +95,11 @@ public record PartitionAssignment(
         return metadata.inSync().contains(replica) || elections.eligible().contains(replica);
     }
 
+    /// Whether another replica leads, and this one has to catch up before anybody counts on it.
+    public boolean onlyFollows(BrokerId replica) {
+        return leader.isPresent() && !isComplete(replica);
+    }
+
     /// Whether the replica may give up committed records that its leader lacks (R12). A topic that allows unclean
     /// elections consents to that: its last complete replica leads with whatever it has ([ShortLog]).
     boolean allowsLossAt(BrokerId replica) {

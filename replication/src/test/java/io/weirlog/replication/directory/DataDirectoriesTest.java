@@ -3,7 +3,6 @@ package io.weirlog.replication.directory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.storage.FileStorage;
@@ -11,8 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +28,8 @@ class DataDirectoriesTest {
                 new FileStorage(),
                 List.of(names).stream()
                         .map(name -> DataDirectory.of(folder.resolve(name)))
-                        .toList());
+                        .toList(),
+                AbsentDirectories.NONE);
     }
 
     private void make(String directory) throws IOException {
@@ -66,18 +68,47 @@ class DataDirectoriesTest {
     }
 
     @Test
-    void aPartitionInTwoDirectoriesIsRefusedByBothNames() throws IOException {
-        make("a/orders-0");
-        make("b/orders-0");
-        make("b/orders-0.stray");
-        make("a/orders-1");
-        make("b/orders-1");
-        var message = String.valueOf(
-                assertThrows(IOException.class, () -> scan("a", "b")).getMessage());
-        for (var part : List.of(
-                "orders-0 is in two", "orders-1 is in two", folder.resolve("a") + " and " + folder.resolve("b"))) {
-            assertTrue(message.contains(part), message);
+    void aPartitionInTwoDirectoriesIsUncertainAndBothCopiesAreKept() throws IOException {
+        for (var name : List.of("orders-0", "unknown-0", "recreated-0")) {
+            make("a/" + name);
+            make("b/" + name);
         }
+        var directories = scan("a", "b");
+        directories.left(folder.resolve("a/recreated-0"));
+        assertEquals("b/recreated-0", place(directories, "recreated-0"));
+        assertEquals(
+                List.of(folder.resolve("a/unknown-0.stray"), folder.resolve("b/unknown-0.stray")),
+                directories.quarantineUnexpected(Set.of("orders-0", "recreated-0")));
+        assertTrue(directories.uncertain().problems().getFirst().contains("a log of orders-0. "));
+
+        var chosen = folder.resolve(place(directories, "orders-0"));
+        assertTrue(directories.uncertain().doubtAbout(chosen).isPresent());
+        directories.quarantineCopiesOf(chosen);
+        assertTrue(Files.exists(chosen) && Files.exists(folder.resolve("b/orders-0.stray")));
+        assertEquals(List.of(), directories.uncertain().problems());
+    }
+
+    /// The absent directory may have the copy of an interrupted move, with later records.
+    @Test
+    void anAbsentDirectoryIsForgottenOnlyOnceNoLogWaitsForIt() throws IOException {
+        make("a/moved/orders-0");
+        var forgotten = new AtomicInteger();
+        var directories = DataDirectories.scan(
+                new FileStorage(),
+                List.of(DataDirectory.of(folder.resolve("a"))),
+                new AbsentDirectories(Map.of(folder.resolve("b"), "give-up"), forgotten::incrementAndGet));
+        var uncertain = directories.uncertain();
+        uncertain.forgetUnneeded();
+        directories.expect(Set.of("orders-0"));
+        uncertain.forgetUnneeded();
+        assertEquals(0, forgotten.get());
+        assertTrue(uncertain.doubtAbout(folder.resolve("a/orders-0")).isPresent());
+        assertEquals(Optional.empty(), uncertain.doubtAbout(folder.resolve("a/new-0")));
+
+        directories.opened(folder.resolve("a/orders-0"));
+        uncertain.forgetUnneeded();
+        uncertain.forgetUnneeded();
+        assertEquals(1, forgotten.get());
     }
 
     @Test

@@ -49,7 +49,9 @@ class DirectoryGenerationsTest {
 
     private DirectoryGenerations start() throws IOException {
         return new DirectoryGenerations(
-                disk, DataDirectories.scan(disk, List.of(DataDirectory.of(FOLDER))), (_, failure) -> fail(failure));
+                disk,
+                DataDirectories.scan(disk, List.of(DataDirectory.of(FOLDER)), AbsentDirectories.NONE),
+                (_, failure) -> fail(failure));
     }
 
     @Test

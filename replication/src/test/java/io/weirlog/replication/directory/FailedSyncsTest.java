@@ -25,11 +25,7 @@ class FailedSyncsTest {
     private FailedSyncs failures = start();
 
     private FailedSyncs start() {
-        try {
-            return FailedSyncs.read(disk, DataDirectories.scan(disk, FOLDERS));
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return FailedSyncs.read(disk, DataDirectories.scan(disk, FOLDERS, AbsentDirectories.NONE));
     }
 
     private void killAndStart() {

@@ -15,6 +15,7 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.FailingStorage;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
@@ -65,7 +66,8 @@ class KnownWatermarksTest {
 
     private KnownWatermarks take(Map<TopicPartition, Offset> noted) throws IOException {
         HighWatermarkCheckpoint.write(storage, folder, noted);
-        return KnownWatermarks.read(storage, DataDirectories.scan(storage, List.of(DataDirectory.of(folder))));
+        return KnownWatermarks.read(
+                storage, DataDirectories.scan(storage, List.of(DataDirectory.of(folder)), AbsentDirectories.NONE));
     }
 
     private Map<TopicPartition, Offset> onDisk() throws IOException {
@@ -113,7 +115,8 @@ class KnownWatermarksTest {
         var failing = new FailingStorage();
         HighWatermarkCheckpoint.write(storage, folder, Map.of());
         var known = KnownWatermarks.read(
-                failing.storage(), DataDirectories.scan(storage, List.of(DataDirectory.of(folder))));
+                failing.storage(),
+                DataDirectories.scan(storage, List.of(DataDirectory.of(folder)), AbsentDirectories.NONE));
         known.opened(ID, log);
         known.write(folder, Map.of(ID, () -> following(20)));
         assertEquals(Map.of(ID, new Offset(20)), onDisk());
@@ -145,8 +148,10 @@ class KnownWatermarksTest {
     @Test
     void aDirectoryThatCannotBeReadIsLeftOut() throws IOException {
         Files.createDirectories(folder.resolve("b").resolve(HighWatermarkCheckpoint.FILE));
-        var directories =
-                DataDirectories.scan(storage, List.of(DataDirectory.of(folder), DataDirectory.of(folder.resolve("b"))));
+        var directories = DataDirectories.scan(
+                storage,
+                List.of(DataDirectory.of(folder), DataDirectory.of(folder.resolve("b"))),
+                AbsentDirectories.NONE);
         KnownWatermarks.read(storage, directories);
         assertEquals(List.of(folder), directories.online());
         assertTrue(directories.states().containsKey(folder.resolve("b")));

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             CordonCommands.CordonDisk.class,
             CordonCommands.UncordonDisk.class,
             DiskEvacuateCommand.class,
-            DiskMoveCommand.class
+            DiskMoveCommand.class,
+            DiskGiveUpCommand.class
         })
 public final class DiskCommand {}

@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.replication.directory.UncertainLogs;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.status.Vitals;
@@ -45,6 +46,8 @@ final class ClusterWords {
                                 + " `jcmd PID Thread.print`, and restart it.",
                         List.of(Commands.weirlog("broker describe", broker)),
                         about(broker));
+            case ClusterFinding.DirectoryFailed one
+            when one.directory().contains(UncertainLogs.REMEDY) -> withRemedy(one);
             case ClusterFinding.DirectoryFailed(var broker, var directory, var _) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_DIRECTORY_FAILED,
@@ -178,6 +181,20 @@ final class ClusterWords {
                         + " names the addresses that connect in plain text.",
                 List.of(),
                 Map.of());
+    }
+
+    /// The broker names the remedy for a directory that is missing, or that holds a second copy of a log.
+    private static FindingText withRemedy(ClusterFinding.DirectoryFailed one) {
+        var text = one.directory();
+        var path = text.split(": ", 2)[0];
+        var remedyAt = text.indexOf(UncertainLogs.REMEDY);
+        return new FindingText(
+                FindingKind.FINDING_KIND_DIRECTORY_FAILED,
+                "Data directory " + path + " of broker " + one.broker() + " keeps replicas offline.",
+                text.substring(0, remedyAt) + ".",
+                text.substring(remedyAt + UncertainLogs.REMEDY.length()),
+                List.of(Commands.weirlog("disk list")),
+                about(one.broker(), text));
     }
 
     private static FindingText late(ClusterFinding.DirectoryLate one) {

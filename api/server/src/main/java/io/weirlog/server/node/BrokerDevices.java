@@ -8,6 +8,7 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.IsrController;
@@ -25,6 +26,8 @@ import java.util.concurrent.Executor;
 /// simulator has faulty ones.
 public interface BrokerDevices {
     List<DataDirectory> directories();
+
+    AbsentDirectories absentDirectories();
 
     /// Returns the ids of the data directories that can be used.
     Map<Path, UUID> directoryIds();

@@ -54,6 +54,7 @@ final class BrokerStorage implements AutoCloseable {
             partitions = resources.opened(devices.openPartitions(
                     new ReplicaManagerConfig(
                             devices.directories(),
+                            devices.absentDirectories(),
                             config.limits().shards(),
                             SHARD_INBOX_APPENDS_MAX,
                             logs.sync(),

@@ -8,6 +8,7 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.replication.directory.TimedStorage;
@@ -103,6 +104,11 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
     @Override
     public List<DataDirectory> directories() {
         return directories.directories();
+    }
+
+    @Override
+    public AbsentDirectories absentDirectories() {
+        return directories.absent();
     }
 
     @Override

@@ -61,7 +61,7 @@ public final class BrokerReporter {
             full.add(directory.toString());
             time.ifPresent(at -> since.put(directory.toString(), at));
         });
-        var failed = new ArrayList<String>();
+        var failed = new ArrayList<>(partitions.disks().uncertainDirectories());
         var failedAt = partitions.disks().directoriesFailedAtMillis();
         partitions
                 .disks()

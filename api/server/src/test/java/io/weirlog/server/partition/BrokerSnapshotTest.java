@@ -17,6 +17,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -65,6 +66,7 @@ class BrokerSnapshotTest {
                 new FileStorage(),
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
+                        AbsentDirectories.NONE,
                         1,
                         1024,
                         new SyncConfig(1, true),

@@ -1,5 +1,6 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
@@ -23,6 +24,7 @@ public final class BrokerDirectories implements AutoCloseable {
 
     private final List<BrokerDirectory> opened = new ArrayList<>();
     private final List<DataDirectory> directories = new ArrayList<>();
+    private AbsentDirectories absent = AbsentDirectories.NONE;
 
     private BrokerDirectories() {}
 
@@ -39,7 +41,7 @@ public final class BrokerDirectories implements AutoCloseable {
             if (folders.opened.isEmpty()) {
                 throw new NodeStartException("none of the data directories can be used: " + folders.problems());
             }
-            known.write(folders.opened, roots);
+            folders.absent = known.note(folders.opened, roots);
             return folders;
         } catch (IOException e) {
             folders.close();
@@ -110,6 +112,10 @@ public final class BrokerDirectories implements AutoCloseable {
     /// As the partitions see them, those that cannot be used included.
     public List<DataDirectory> directories() {
         return List.copyOf(directories);
+    }
+
+    public AbsentDirectories absent() {
+        return absent;
     }
 
     /// The ids of those that can be used.

@@ -65,6 +65,13 @@ public final class BrokerDirectory implements AutoCloseable {
         return Files.exists(root.resolve(PROPERTIES));
     }
 
+    /// Returns the folder's id as it is stored; empty text if it has none.
+    static String idIn(Path root) throws IOException {
+        return isIdentified(root)
+                ? DirectoryFiles.properties(root.resolve(PROPERTIES)).getProperty("directory.id", "")
+                : "";
+    }
+
     private static UUID identify(Path root, NodeIdentity owner) throws IOException, NodeStartException {
         var file = root.resolve(PROPERTIES);
         if (!Files.exists(file)) {

@@ -1,35 +1,42 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.replication.directory.AbsentDirectories;
+import io.weirlog.replication.directory.UncertainLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The data directories of the last start, with their mount points. They tell an unmounted disk from a new directory:
-/// an unmounted disk leaves an empty directory on another disk.
+/// The data directories of earlier starts, with their mount points. They tell an unmounted disk from a new directory:
+/// an unmounted disk leaves an empty directory on another disk. An absent directory stays in the file until no replica
+/// waits for it or an operator gives it up. Of several lines with one path the last is current, as older versions read
+/// them too.
 ///
 /// ```
 /// data-directories   in the node's directory; one line each with id, mount point and path, separated by tabs
 /// ```
-final class KnownDirectories {
+public final class KnownDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(KnownDirectories.class);
     private static final String FILE = "data-directories";
+
+    private static final int ABSENT_MAX = 100;
 
     private final Path file;
     /// What the file says.
     private final List<String> noted;
 
-    private final Map<Path, Known> byPath = new LinkedHashMap<>();
+    private final List<Known> entries = new ArrayList<>();
 
-    private record Known(UUID id, Path mountPoint) {}
+    private record Known(UUID id, Path mountPoint, Path root) {}
 
     private KnownDirectories(Path file, List<String> noted) {
         this.file = file;
@@ -43,7 +50,7 @@ final class KnownDirectories {
         for (var line : result.noted) {
             try {
                 var parts = line.split("\t", 3);
-                result.byPath.put(Path.of(parts[2]), new Known(UUID.fromString(parts[0]), Path.of(parts[1])));
+                result.entries.add(new Known(UUID.fromString(parts[0]), Path.of(parts[1]), Path.of(parts[2])));
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
                 throw new IOException(
                         file + " is damaged at '" + line
@@ -56,38 +63,96 @@ final class KnownDirectories {
 
     /// Why a folder must not be used, or made: its disk is not there.
     Optional<String> missing(Path root) throws IOException {
-        var known = byPath.get(absolute(root));
-        if (known == null
+        var known = at(root);
+        if (known.isEmpty()
                 || BrokerDirectory.isIdentified(root)
-                || mountPoint(root).equals(known.mountPoint())) {
+                || mountPoint(root).equals(known.getLast().mountPoint())) {
             return Optional.empty();
         }
-        return Optional.of("its disk is not mounted: it was below " + known.mountPoint() + " and had the directory.id "
-                + known.id() + ". Mount it, or delete its line in " + file + " to begin with an empty directory");
+        return Optional.of(
+                "its disk is not mounted: it was below " + known.getLast().mountPoint()
+                        + " and had the directory.id " + known.getLast().id() + UncertainLogs.REMEDY
+                        + "Mount it, or begin with an empty directory by `" + giveUpCommand(root)
+                        + "`. Then restart the broker.");
     }
 
-    /// Notes the folders that are in use, and forgets those that are not configured any more. A full disk must not
-    /// keep the node from starting: it writes only news, and goes on without them if it has to.
-    void write(Collection<BrokerDirectory> opened, Collection<Path> configured) {
+    private List<Known> at(Path root) {
+        return entries.stream()
+                .filter(known -> known.root().equals(absolute(root)))
+                .toList();
+    }
+
+    private String giveUpCommand(Path root) {
+        return "weirlog disk give-up " + home() + " " + absolute(root);
+    }
+
+    private Path home() {
+        return absolute(file.resolve(".."));
+    }
+
+    /// Notes the directories that are in use. A full disk must not keep the node from starting, so a failed write is
+    /// only logged.
+    ///
+    /// @return those of earlier starts that are neither in use nor configured and offline
+    AbsentDirectories note(Collection<BrokerDirectory> opened, Collection<Path> configured) {
+        var offline = new HashSet<>(
+                configured.stream().map(KnownDirectories::absolute).toList());
+        for (var directory : opened) {
+            offline.remove(absolute(directory.root()));
+            entries.removeIf(known -> known.id().equals(directory.id()));
+        }
+        var absent = entries.stream()
+                .filter(known -> !offline.contains(known.root()))
+                .limit(ABSENT_MAX)
+                .toList();
+        entries.removeIf(known -> !offline.contains(known.root()) && !absent.contains(known));
         try {
             for (var directory : opened) {
-                byPath.put(absolute(directory.root()), new Known(directory.id(), mountPoint(directory.root())));
+                entries.add(new Known(directory.id(), mountPoint(directory.root()), absolute(directory.root())));
             }
-            byPath.keySet()
-                    .retainAll(
-                            configured.stream().map(KnownDirectories::absolute).toList());
-            var text = byPath.entrySet().stream()
-                    .map(one -> one.getValue().id() + "\t" + one.getValue().mountPoint() + "\t" + one.getKey() + "\n")
-                    .collect(Collectors.joining());
-            if (!text.lines().toList().equals(noted)) {
-                DirectoryFiles.write(file, text);
-            }
+            write();
         } catch (IOException e) {
-            LOG.warn(
-                    "{} is not up to date: a new data directory whose disk is not mounted at the next start will be"
-                            + " treated as empty",
-                    file,
-                    e);
+            LOG.warn("{} is not up to date: the next start will not miss a new data directory", file, e);
+        }
+        var commands = new TreeMap<Path, String>();
+        absent.forEach(known -> commands.put(known.root(), giveUpCommand(known.root())));
+        return absent.isEmpty() ? AbsentDirectories.NONE : new AbsentDirectories(commands, () -> forget(absent));
+    }
+
+    /// Reads the file again, because an operator may have given a directory up since the start.
+    private void forget(List<Known> absent) {
+        try {
+            var current = read(home());
+            current.entries.removeAll(absent);
+            current.write();
+            absent.forEach(known -> LOG.info("no replica waits for the former data directory {}", known.root()));
+        } catch (IOException e) {
+            LOG.warn("{} still lists data directories that no replica waits for", file, e);
+        }
+    }
+
+    /// Forgets the data directories that were at a path and are gone, so that the next start creates their logs anew.
+    ///
+    /// @param home the node's own folder
+    /// @return their ids; none if the node misses no directory there
+    public static List<UUID> giveUp(Path home, Path root) throws IOException {
+        var known = read(home);
+        var present = BrokerDirectory.idIn(root);
+        var gone = known.at(root).stream()
+                .filter(one -> !one.id().toString().equals(present))
+                .toList();
+        if (known.entries.removeAll(gone)) {
+            known.write();
+        }
+        return gone.stream().map(Known::id).toList();
+    }
+
+    private void write() throws IOException {
+        var text = entries.stream()
+                .map(known -> known.id() + "\t" + known.mountPoint() + "\t" + known.root() + "\n")
+                .collect(Collectors.joining());
+        if (!text.lines().toList().equals(noted)) {
+            DirectoryFiles.write(file, text);
         }
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +81,35 @@ class BrokerDirectoriesTest {
         var after = open(home, other, List.of(true, true));
         assertEquals(2, after.size());
         assertTrue(!ids.equals(after));
+    }
+
+    @Test
+    void aDirectoryIsAbsentUntilItReturnsOrIsGivenUpOrForgotten() throws Exception {
+        var home = Files.createDirectory(folder.resolve("home"));
+        var other = folder.resolve("other");
+        absent(home, other);
+        for (var starts = 0; starts < 2; starts++) {
+            assertEquals(Set.of(other), absent(home).giveUpCommands().keySet());
+        }
+        assertEquals(List.of(), KnownDirectories.giveUp(home, other), "it is only left out");
+        var moved = Files.move(other, folder.resolve("moved"));
+        assertEquals(AbsentDirectories.NONE, absent(home, moved));
+
+        delete(moved);
+        assertEquals(Set.of(moved), absent(home, moved).giveUpCommands().keySet());
+        assertEquals(List.of(), KnownDirectories.giveUp(other, moved), "no node is there");
+        assertEquals(1, KnownDirectories.giveUp(home, moved).size());
+        assertEquals(List.of(), KnownDirectories.giveUp(home, moved), "its successor stays");
+        assertEquals(AbsentDirectories.NONE, absent(home, moved));
+
+        absent(home).forget().run();
+        assertEquals(AbsentDirectories.NONE, absent(home));
+    }
+
+    private static AbsentDirectories absent(Path... roots) throws NodeStartException {
+        try (var folders = BrokerDirectories.open(List.of(roots), roots[0], OWNER)) {
+            return folders.absent();
+        }
     }
 
     /// A folder in the way of the temporary file stands for a disk without room.

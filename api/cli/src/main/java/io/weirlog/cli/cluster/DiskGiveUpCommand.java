@@ -1,0 +1,40 @@
+package io.weirlog.cli.cluster;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.OutputCommand;
+import io.weirlog.server.node.directory.KnownDirectories;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "give-up",
+        description = {
+            "Stop waiting for a data directory that is lost.",
+            "Run it on the broker's machine. After the broker's next start, the replicas that waited are empty."
+        })
+final class DiskGiveUpCommand extends OutputCommand {
+    @Parameters(index = "0", paramLabel = "DIR", description = "The node's data.dir.")
+    private Path home = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "LOST", description = "The lost directory, as data.dirs named it.")
+    private Path lost = Path.of("");
+
+    @Override
+    public Integer call() throws IOException, CommandFailed {
+        var ids = new JsonArray();
+        KnownDirectories.giveUp(home, lost).forEach(id -> ids.add(id.toString()));
+        if (ids.isEmpty()) {
+            throw new CommandFailed("no node in " + home + " has lost " + lost
+                    + ": the directory is still there, is given up already, or was never this node's");
+        }
+        var json = new JsonObject();
+        json.add("directory_ids", ids);
+        print(() -> lost + " is given up: restart the broker", () -> json);
+        return ExitCode.OK;
+    }
+}

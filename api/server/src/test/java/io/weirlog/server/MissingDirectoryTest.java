@@ -1,0 +1,75 @@
+package io.weirlog.server;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.PartitionRef;
+import io.weirlog.common.BrokerId;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Brokers 2 and 3 hold two partitions, and broker 2 has one in each of its two directories.
+@Tag("long")
+class MissingDirectoryTest {
+    private static final BrokerId TWO = new BrokerId(2);
+
+    private TestCluster cluster;
+    private Path first;
+    private Path second;
+
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        first = folder.resolve("first");
+        second = folder.resolve("second");
+        cluster = new TestCluster(folder, 3, 1)
+                .with(2, ConfigKeys.DATA_DIRS, first + "," + second)
+                .withFixedClientPorts();
+        cluster.start(1);
+        var node = cluster.node(1);
+        node.createTopic("t", 2, Map.of("min.insync.replicas", "1"));
+        cluster.start(2, 3);
+        var moves = node.client().reassignments();
+        for (var partition = 0; partition < 2; partition++) {
+            node.append("t", partition, "old");
+            assertEquals(
+                    Map.of(), moves.start(Map.of(new PartitionRef("t", partition), List.of(TWO, new BrokerId(3)))));
+        }
+        await(() -> moves.ongoing().isEmpty());
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void restartWith(String directories) {
+        cluster.with(2, ConfigKeys.DATA_DIRS, directories).restart(2);
+    }
+
+    private void awaitHealth() {
+        await(() -> cluster.node(2).client().admin().health().problems().isEmpty());
+    }
+
+    @Test
+    void aLeaderSuppliesWhatIsMissingOrDoubledWithoutAnOperator() {
+        restartWith(first.toString());
+        awaitHealth();
+        cluster.node(3).append("t", 1, "new");
+        restartWith(second + "," + first);
+        awaitHealth();
+        assertTrue(Files.exists(first.resolve("partitions/t-1.stray")));
+        cluster.stop(3);
+        restartWith(second + "," + first);
+        assertEquals(List.of("old", "new"), cluster.node(2).values("t", 1));
+    }
+}
