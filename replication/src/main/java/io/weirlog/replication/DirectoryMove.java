@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -93,7 +94,8 @@ final class DirectoryMove {
         return copy.sizeBytes();
     }
 
-    /// Whether the replica kept its log at the last attempt to switch, as it does while it waits for its disk.
+    /// Whether the replica kept its log at the last attempt to switch, as it does while it waits for its disk or
+    /// for the controller.
     boolean wasRefused() {
         return refused;
     }
@@ -116,6 +118,10 @@ final class DirectoryMove {
         }
         if (!synced) {
             syncOriginal();
+            return bytes;
+        }
+        refused = !disks.reports().mayLeave(host.assignment().id());
+        if (refused) {
             return bytes;
         }
         var _ = services.execution().await(askOwner(host, () -> host.handover().drain()), DRAIN_MILLIS_MAX);
@@ -196,6 +202,7 @@ final class DirectoryMove {
         commit(directories);
         done = true;
         var directory = target.resolve(host.name());
+        disks.reports().moveEnded(Optional.of(target));
         disks.directories.movedTo(directory);
         host.shard().moveTo(services.hosted().shardOf(host.assignment().id(), new Placement.In(directory)), host);
         services.logs().resume(host, directory);
@@ -243,6 +250,7 @@ final class DirectoryMove {
 
     /// Deletes the copy, unless it has been switched to.
     void discard() {
+        disks.reports().moveEnded(Optional.empty());
         try {
             if (!done) {
                 DeletedDirectory.delete(disks.storage, staging);

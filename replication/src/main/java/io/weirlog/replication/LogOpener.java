@@ -10,6 +10,7 @@ import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.DirectoryReports;
 import io.weirlog.replication.directory.DiskThreads;
 import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionAssignment;
@@ -30,6 +31,7 @@ final class LogOpener {
     private final BrokerId self;
     private final Storage storage;
     private final DataDirectories directories;
+    private final DirectoryReports reports;
     private final KnownWatermarks watermarks;
     private final ShortLogDetector shortLogs;
     private final LogDisposal disposal;
@@ -51,6 +53,7 @@ final class LogOpener {
         this.self = self;
         this.storage = disks.logStorage;
         this.directories = disks.directories;
+        this.reports = disks.reports();
         this.watermarks = disks.watermarks;
         this.shortLogs = new ShortLogDetector(self, storage, directories, watermarks);
         this.disposal = disposal;
@@ -90,6 +93,7 @@ final class LogOpener {
     private Offset makeReady(PartitionLog log, PartitionAssignment assignment) throws IOException {
         try {
             directories.opened(log.directory());
+            reports.logOpened();
             var watermark = watermarks.opened(assignment.id(), log);
             if (log.config().wasCompacted() && !log.compaction().deletes().isNoted()) {
                 // An older program may have dropped any that were committed. What is noted must outlast what it is

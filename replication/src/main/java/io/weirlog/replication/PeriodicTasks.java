@@ -3,6 +3,7 @@ package io.weirlog.replication;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DirectoryGenerations;
+import io.weirlog.replication.directory.DirectoryReports;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.ReassignmentThrottle;
@@ -37,6 +38,7 @@ final class PeriodicTasks {
     private final HostServices services;
     private final FollowerStreams followers;
     private final DirectoryGenerations generations;
+    private final DirectoryReports reports;
     private volatile OptionalLong moveRate = OptionalLong.empty();
     /// Null until the rate is limited for the first time.
     private @Nullable ReassignmentThrottle throttle;
@@ -56,6 +58,7 @@ final class PeriodicTasks {
         this.failures = disks.failures;
         this.services = services;
         this.followers = followers;
+        this.reports = disks.reports();
         this.generations = disks.generations();
     }
 
@@ -72,6 +75,7 @@ final class PeriodicTasks {
                 services.tails().scan(folder);
             });
         }
+        janitor.every(TICK_MILLIS, "directory-reports", reports::tick);
         janitor.every(TICK_MILLIS, "recovery-progress", reportRecovery);
         ticks.every(TICK_MILLIS, "partition-ticks", () -> hosted.tick(services::nowMillis));
         ticks.every(TICK_MILLIS, "follower-ticks", followers::tick);

@@ -1,22 +1,28 @@
 package io.weirlog.replication;
 
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.JournalReplay;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DirectoryGenerations;
+import io.weirlog.replication.directory.DirectoryReports;
 import io.weirlog.replication.directory.FailedSyncs;
 import io.weirlog.replication.directory.KeptTails;
+import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.directory.WatchedSyncs;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.GroupedSyncs;
 import io.weirlog.replication.sync.SyncScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +46,7 @@ public final class ReplicaDisks {
     final GroupedSyncs logStorage;
     final KeptTails tails;
     private final DirectoryGenerations generations;
+    private final DirectoryReports reports;
     private final ReplicaManagerConfig config;
 
     /// @param hosts all partitions of the broker, at any time
@@ -60,10 +67,24 @@ public final class ReplicaDisks {
         this.watermarks = KnownWatermarks.read(storage, directories);
         this.failures = new DirectoryFailures(directories, hosts, clock::wallMillis, allGone);
         this.generations = new DirectoryGenerations(storage, directories, failures::failed);
+        this.reports = new DirectoryReports(() -> foldersOf(hosts));
         this.syncer = SyncScheduler.of(storage, directories.online(), config.sync(), execution, clock::nanoTime);
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
         this.tails = new KeptTails(logStorage);
         directories.online().forEach(tails::scan);
+    }
+
+    private static Map<TopicPartition, Optional<Path>> foldersOf(Collection<PartitionHost> hosts) {
+        var folders = new HashMap<TopicPartition, Optional<Path>>();
+        for (var host : hosts) {
+            Optional<PartitionLog> log = switch (host.view()) {
+                case PartitionView.Leading leading -> Optional.of(leading.log());
+                case PartitionView.Following following -> Optional.of(following.log());
+                case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
+            };
+            folders.put(host.assignment().id(), log.map(PartitionLog::directory).map(StorageFailures::folderOf));
+        }
+        return folders;
     }
 
     private void replayJournal(Path folder) {
@@ -132,6 +153,10 @@ public final class ReplicaDisks {
     /// @param bootId names the run of the machine's kernel
     public UUID pageCacheId(UUID bootId) {
         return failedSyncs.pageCacheId(bootId);
+    }
+
+    public DirectoryReports reports() {
+        return reports;
     }
 
     /// The generations of the data directories.

@@ -72,4 +72,15 @@ class MissingDirectoryTest {
         restartWith(second + "," + first);
         assertEquals(List.of("old", "new"), cluster.node(2).values("t", 1));
     }
+
+    @Test
+    void theLastCompleteReplicasLeadWithoutAnEvacuatedDirectory() {
+        cluster.node(1).client().disks().evacuate(TWO, second.toString());
+        await(() -> Files.exists(first.resolve("partitions/t-1")));
+        cluster.stop(3);
+        restartWith(first.toString());
+        for (var partition = 0; partition < 2; partition++) {
+            assertEquals(List.of("old"), cluster.node(2).values("t", partition));
+        }
+    }
 }

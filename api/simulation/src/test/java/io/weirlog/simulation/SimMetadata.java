@@ -110,7 +110,7 @@ final class SimMetadata {
     private void count(MetadataCommand command) {
         proposals++;
         trailingProposals +=
-                command instanceof MetadataCommand.RecordGeneration || command instanceof MetadataCommand.AlterArchive
+                command instanceof MetadataCommand.RecordGeneration || command instanceof MetadataCommand.AssignDirectories || command instanceof MetadataCommand.AlterArchive
                         ? 1
                         : 0;
     }

@@ -11,6 +11,7 @@ import io.weirlog.metadata.command.MetadataCommand.AlterIsr;
 import io.weirlog.metadata.command.MetadataCommand.AlterReassignments;
 import io.weirlog.metadata.command.MetadataCommand.AlterRebalance;
 import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.command.MetadataCommand.AssignDirectories;
 import io.weirlog.metadata.command.MetadataCommand.BrokerLife;
 import io.weirlog.metadata.command.MetadataCommand.CancelDrain;
 import io.weirlog.metadata.command.MetadataCommand.CheckState;
@@ -60,6 +61,7 @@ public final class CommandCodec {
             case AlterCordon alter -> record.setAlterCordon(NodeCodec.encoded(alter));
             case CancelDrain cancel -> record.setCancelDrain(life(cancel.brokerId(), cancel.epoch()));
             case MetadataCommand.AlterSettings alter -> record.setAlterSettings(SettingCodec.encoded(alter));
+            case AssignDirectories assign -> record.setAssignDirectories(DirectoryCodec.encoded(assign));
             case RecordGeneration generation -> record.setRecordGeneration(GenerationCodec.encoded(generation));
             case UnregisterBroker unregister ->
                 record.setUnregisterBroker(life(unregister.brokerId(), unregister.epoch()));
@@ -106,6 +108,7 @@ public final class CommandCodec {
             case ALTER_CORDON -> NodeCodec.decoded(requestId, record.getAlterCordon());
             case CANCEL_DRAIN -> life(requestId, record.getCancelDrain(), CancelDrain::new);
             case ALTER_SETTINGS -> SettingCodec.decoded(requestId, record.getAlterSettings());
+            case ASSIGN_DIRECTORIES -> DirectoryCodec.decoded(requestId, record.getAssignDirectories());
             case RECORD_GENERATION -> GenerationCodec.decoded(requestId, record.getRecordGeneration());
             case UNREGISTER_BROKER -> life(requestId, record.getUnregisterBroker(), UnregisterBroker::new);
             case ALTER_ISR -> IsrCodec.decoded(requestId, record.getAlterIsr());

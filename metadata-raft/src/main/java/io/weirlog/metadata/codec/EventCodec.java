@@ -52,6 +52,8 @@ public final class EventCodec {
                 record.setBrokerUnregistered(
                         BrokerUnregisteredEventRecord.newBuilder().setBrokerId(id.value()));
             case MetadataEvent.SettingsChanged changed -> record.setSettingsChanged(SettingCodec.encoded(changed));
+            case MetadataEvent.DirectoriesAssigned(var broker, var version, var changes) ->
+                record.setDirectoriesAssigned(DirectoryCodec.encoded(broker, version, changes));
             case MetadataEvent.GenerationsChanged(var broker, var generations) ->
                 record.setGenerationsChanged(GenerationCodec.encoded(broker, generations));
             case MetadataEvent.RebalanceChanged(var rebalance) ->
@@ -94,6 +96,7 @@ public final class EventCodec {
                 new MetadataEvent.BrokerUnregistered(
                         Fields.brokerId(record.getBrokerUnregistered().getBrokerId()));
             case SETTINGS_CHANGED -> SettingCodec.decoded(record.getSettingsChanged());
+            case DIRECTORIES_ASSIGNED -> DirectoryCodec.decoded(record.getDirectoriesAssigned());
             case GENERATIONS_CHANGED -> GenerationCodec.decoded(record.getGenerationsChanged());
             case REBALANCE_CHANGED ->
                 new MetadataEvent.RebalanceChanged(RebalanceCodec.decoded(record.getRebalanceChanged()));

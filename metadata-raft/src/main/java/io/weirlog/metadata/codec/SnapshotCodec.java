@@ -95,6 +95,8 @@ public final class SnapshotCodec {
         record.addAllSettings(SettingCodec.records(state.settings()));
         state.generations()
                 .forEach((broker, generations) -> record.addGenerations(GenerationCodec.encoded(broker, generations)));
+        state.replicaDirectories()
+                .forEach((broker, known) -> record.addReplicaDirectories(DirectoryCodec.encoded(broker, known)));
         state.topics().deleted().forEach(id -> record.addDeletedTopics(Fields.bytes(id.value())));
         state.rebalance().map(RebalanceCodec::encoded).ifPresent(record::setRebalance);
         ArchiveCodec.addTable(state.archives(), record);
@@ -129,6 +131,9 @@ public final class SnapshotCodec {
         events.add(new MetadataEvent.SettingsChanged(List.of(), SettingCodec.images(record.getSettingsList())));
         for (var generations : record.getGenerationsList()) {
             events.add(GenerationCodec.decoded(generations));
+        }
+        for (var directories : record.getReplicaDirectoriesList()) {
+            events.add(DirectoryCodec.decoded(directories));
         }
         if (record.hasRebalance()) {
             events.add(new MetadataEvent.RebalanceChanged(RebalanceCodec.decoded(record.getRebalance())));

@@ -118,6 +118,22 @@ public sealed interface MetadataCommand {
     record RecordGeneration(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch, UUID directory, long generation)
             implements MetadataCommand {}
 
+    /// Records the data directories of some of a broker's replicas.
+    ///
+    /// @param version of the broker's recorded directories on which these changes are based
+    /// @param directories an empty value makes a replica's directory unknown
+    record AssignDirectories(
+            RequestId requestId,
+            BrokerId brokerId,
+            BrokerEpoch epoch,
+            long version,
+            Map<TopicPartition, Optional<UUID>> directories)
+            implements MetadataCommand {
+        public AssignDirectories {
+            directories = Collections.unmodifiableMap(new TreeMap<>(directories));
+        }
+    }
+
     /// Sets and removes the run-time values of node keys.
     ///
     /// @param node empty for the whole cluster

@@ -11,9 +11,11 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.metadata.image.TopicImage;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.pcollections.TreePMap;
 
@@ -50,6 +52,15 @@ public sealed interface MetadataEvent {
     record GenerationsChanged(BrokerId broker, Map<UUID, Long> generations) implements MetadataEvent {
         public GenerationsChanged {
             generations = TreePMap.from(generations);
+        }
+    }
+
+    /// @param version that the broker's recorded directories have now
+    /// @param directories the changes; an empty value makes a replica's directory unknown
+    record DirectoriesAssigned(BrokerId broker, long version, Map<TopicPartition, Optional<UUID>> directories)
+            implements MetadataEvent {
+        public DirectoriesAssigned {
+            directories = Collections.unmodifiableMap(new TreeMap<>(directories));
         }
     }
 

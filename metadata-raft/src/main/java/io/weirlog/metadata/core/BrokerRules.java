@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataCommand.CancelDrain;
 import io.weirlog.metadata.command.MetadataCommand.DrainBroker;
@@ -65,9 +66,10 @@ final class BrokerRules {
     }
 
     /// A broker that was never here has not lost anything.
-    private static PreviousShutdown formerEnd(
+    private static Function<TopicPartition, PreviousShutdown> formerEnd(
             MetadataState state, Optional<BrokerImage> before, RegisterBroker command) {
-        return before.map(former -> PreviousShutdown.of(state, former, command)).orElse(PreviousShutdown.CLEAN);
+        return before.map(former -> DirectoryRules.formerEnds(state, former, command))
+                .orElse(_ -> PreviousShutdown.CLEAN);
     }
 
     static Decision fence(MetadataState state, FenceBroker command) {

@@ -83,6 +83,9 @@ public enum Feature {
     QUEUES(3, "Topics can be worked as queues, also by Kafka's share consumers, and records can be delayed."),
     /// The metadata keep the heads of the archive, and leaders send producer state to empty replicas.
     ARCHIVE(3, "Topics can keep their history in an object store, and can be restored from it."),
+    /// The metadata keep the data directory of each replica (R10).
+    REPLICA_DIRECTORIES(
+            4, "A broker that returns without one of its disks stays trusted with the replicas on the others."),
 
     /// The metadata keep the ids of the topics that were deleted last (M3).
     DELETED_TOPICS_ARE_REMEMBERED(

@@ -12,6 +12,7 @@ import io.weirlog.metadata.command.MetadataCommand.AlterReassignments;
 import io.weirlog.metadata.command.MetadataCommand.AlterRebalance;
 import io.weirlog.metadata.command.MetadataCommand.AlterSettings;
 import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
+import io.weirlog.metadata.command.MetadataCommand.AssignDirectories;
 import io.weirlog.metadata.command.MetadataCommand.CancelDrain;
 import io.weirlog.metadata.command.MetadataCommand.CheckState;
 import io.weirlog.metadata.command.MetadataCommand.CreatePartitions;
@@ -63,6 +64,7 @@ public final class FeatureGate {
                     CancelDrain _,
                     AlterCordon _,
                     RecordGeneration _,
+                    AssignDirectories _,
                     UnregisterBroker _,
                     AlterIsr _,
                     ElectLeaders _,
@@ -124,6 +126,7 @@ public final class FeatureGate {
             case AlterSettings _ -> Feature.SETTINGS.since();
             case AlterCordon _ -> Feature.CORDONS.since();
             case CancelDrain _ -> Feature.DRAINS_ARE_CANCELLED_IN_THE_LOG.since();
+            case AssignDirectories _ -> Feature.REPLICA_DIRECTORIES.since();
             case RecordGeneration _ -> Feature.DIRECTORY_GENERATIONS.since();
         };
     }

@@ -9,6 +9,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /// Recognises a data directory that was put back from an older copy (R10).
 ///
@@ -36,9 +37,12 @@ final class GenerationRules {
 
     /// A directory that could not be read reports no generation and serves nothing. The next start checks it.
     static boolean hasOlderCopy(MetadataState state, RegisterBroker next) {
-        var recorded = state.generations(next.brokerId());
-        return next.generations().entrySet().stream()
-                .anyMatch(stored -> stored.getValue() < recorded.getOrDefault(stored.getKey(), 0L));
+        return next.generations().keySet().stream().anyMatch(directory -> isOlder(state, next, directory));
+    }
+
+    static boolean isOlder(MetadataState state, RegisterBroker next, UUID directory) {
+        return next.generations().getOrDefault(directory, Long.MAX_VALUE)
+                < state.generations(next.brokerId()).getOrDefault(directory, 0L);
     }
 
     /// Forgets the generations of directories that the broker no longer has.

@@ -41,6 +41,8 @@ public final class MetadataLimits {
 
     public static final int HEADS_PER_COMMAND_MAX = 1_000;
 
+    public static final int DIRECTORY_CHANGES_PER_COMMAND_MAX = 2_000;
+
     /// The partitions of all deleted topics that can be restored. The oldest topics are forgotten first.
     public static final int DELETED_ARCHIVE_PARTITIONS_MAX = 50_000;
 

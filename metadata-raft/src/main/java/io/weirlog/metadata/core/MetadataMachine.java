@@ -17,7 +17,8 @@ import java.util.List;
 /// not.
 ///
 /// The answer to a generation is not kept either. Repeating that command changes nothing, and busy brokers would keep
-/// the window of answers full in every snapshot. The same holds for the steps of a rebalance and for changes of heads.
+/// the window of answers full in every snapshot. The same holds for the steps of a rebalance, for changes of heads,
+/// and for the replicas' directories.
 public final class MetadataMachine {
     private MetadataMachine() {}
 
@@ -34,6 +35,7 @@ public final class MetadataMachine {
             current = current.evolve(event);
         }
         boolean kept = !(command instanceof MetadataCommand.RecordGeneration)
+                && !(command instanceof MetadataCommand.AssignDirectories)
                 && !(command instanceof MetadataCommand.AlterRebalance(var _, RebalanceRequest.Advance _))
                 && !(command instanceof MetadataCommand.AlterArchive(var _, ArchiveRequest.Commit _))
                 && !(command instanceof MetadataCommand.AlterArchive(var _, ArchiveRequest.AdvanceStart _))
@@ -52,6 +54,7 @@ public final class MetadataMachine {
             case MetadataCommand.AlterCordon alter -> CordonRules.alter(state, alter);
             case MetadataCommand.CancelDrain cancel -> BrokerRules.cancelDrain(state, cancel);
             case MetadataCommand.RecordGeneration record -> GenerationRules.record(state, record);
+            case MetadataCommand.AssignDirectories assign -> DirectoryRules.assign(state, assign);
             case MetadataCommand.UnregisterBroker unregister -> BrokerRules.unregister(state, unregister);
             case MetadataCommand.AlterIsr alter -> IsrRules.alter(state, alter);
             case MetadataCommand.ElectLeaders elect -> ElectionRules.elect(state, elect);

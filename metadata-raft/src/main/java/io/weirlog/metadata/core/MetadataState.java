@@ -11,6 +11,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.RebalanceImage;
+import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
 import java.util.Collection;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class MetadataState {
             TreePMap<BrokerId, ControllerImage> controllers,
             int featureLevel,
             TreePMap<BrokerId, Map<UUID, Long>> generations,
+            TreePMap<BrokerId, ReplicaDirectories> directories,
             List<SettingImage> settings,
             Optional<RebalanceImage> rebalance,
             ArchiveTable archives) {
@@ -45,6 +47,7 @@ public final class MetadataState {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 FeatureRange.FIRST_LEVEL,
+                TreePMap.empty(),
                 TreePMap.empty(),
                 List.of(),
                 Optional.empty(),
@@ -56,34 +59,50 @@ public final class MetadataState {
                     controllers,
                     featureLevel,
                     changed.isEmpty() ? generations.minus(broker) : generations.plus(broker, changed),
+                    directories,
                     settings,
                     rebalance,
                     archives);
         }
 
+        Nodes withDirectories(TreePMap<BrokerId, ReplicaDirectories> changed) {
+            return new Nodes(brokers, controllers, featureLevel, generations, changed, settings, rebalance, archives);
+        }
+
         Nodes withSettings(List<SettingImage> changed) {
-            return new Nodes(brokers, controllers, featureLevel, generations, changed, rebalance, archives);
+            return new Nodes(
+                    brokers, controllers, featureLevel, generations, directories, changed, rebalance, archives);
         }
 
         Nodes withBrokers(TreePMap<BrokerId, BrokerImage> changed) {
-            return new Nodes(changed, controllers, featureLevel, generations, settings, rebalance, archives);
+            return new Nodes(
+                    changed, controllers, featureLevel, generations, directories, settings, rebalance, archives);
         }
 
         Nodes withControllers(TreePMap<BrokerId, ControllerImage> changed) {
-            return new Nodes(brokers, changed, featureLevel, generations, settings, rebalance, archives);
+            return new Nodes(brokers, changed, featureLevel, generations, directories, settings, rebalance, archives);
         }
 
         Nodes withRebalance(RebalanceImage changed) {
-            return new Nodes(brokers, controllers, featureLevel, generations, settings, Optional.of(changed), archives);
+            return new Nodes(
+                    brokers,
+                    controllers,
+                    featureLevel,
+                    generations,
+                    directories,
+                    settings,
+                    Optional.of(changed),
+                    archives);
         }
 
         Nodes withArchives(ArchiveTable changed) {
-            return new Nodes(brokers, controllers, featureLevel, generations, settings, rebalance, changed);
+            return new Nodes(
+                    brokers, controllers, featureLevel, generations, directories, settings, rebalance, changed);
         }
 
         Nodes withFeatureLevel(int level) {
             Invariant.check(level > featureLevel, "feature level %s after %s", level, featureLevel);
-            return new Nodes(brokers, controllers, level, generations, settings, rebalance, archives);
+            return new Nodes(brokers, controllers, level, generations, directories, settings, rebalance, archives);
         }
     }
 
@@ -138,6 +157,14 @@ public final class MetadataState {
     /// The recorded generations of a broker's directories, by their ids.
     public Map<UUID, Long> generations(BrokerId broker) {
         return nodes.generations().getOrDefault(broker, Map.of());
+    }
+
+    public TreePMap<BrokerId, ReplicaDirectories> replicaDirectories() {
+        return nodes.directories();
+    }
+
+    public ReplicaDirectories replicaDirectories(BrokerId broker) {
+        return nodes.directories().getOrDefault(broker, ReplicaDirectories.NONE);
     }
 
     /// The run-time values of node keys, in [SettingImage#ORDER]. Expired ones stay until the next change.
@@ -228,11 +255,21 @@ public final class MetadataState {
             case MetadataEvent.PartitionsCreated created -> with(topics.grown(created.topicId(), created.added()));
             case MetadataEvent.TopicConfigsChanged changed ->
                 with(topics.configured(changed.topicId(), changed.configs()));
-            case MetadataEvent.PartitionChanged changed -> with(topics.with(changed.topicId(), changed.partition()));
-            case MetadataEvent.BrokerRegistered(var broker) -> with(broker);
+            case MetadataEvent.PartitionChanged(var topic, var _, var partition, var _) ->
+                with(nodes.withDirectories(
+                                DirectoryRules.afterRemoval(this, topic, List.of(partition), partition.replicas())))
+                        .with(topics.with(topic, partition));
+            case MetadataEvent.DirectoriesAssigned(var id, var version, var changes) ->
+                with(nodes.withDirectories(
+                        replicaDirectories().plus(id, replicaDirectories(id).with(version, changes))));
+            case MetadataEvent.BrokerRegistered(var broker) ->
+                with(nodes.withDirectories(DirectoryRules.afterRegistration(this, broker)))
+                        .with(broker);
             case MetadataEvent.BrokerChanged(var broker) -> with(broker);
             case MetadataEvent.BrokerUnregistered(var id) ->
-                with(nodes.withBrokers(brokers().minus(id)).withGenerations(id, Map.of()))
+                with(nodes.withBrokers(brokers().minus(id))
+                                .withGenerations(id, Map.of())
+                                .withDirectories(replicaDirectories().minus(id)))
                         .withoutSettingsOfFormerNodes();
             case MetadataEvent.GenerationsChanged(var id, var changed) -> with(nodes.withGenerations(id, changed));
             case MetadataEvent.ControllerRegistered(var controller) ->
@@ -262,7 +299,11 @@ public final class MetadataState {
     }
 
     private MetadataState without(TopicId deleted) {
-        var rest = with(topics.minus(deleted)).withArchives(archives().afterDeletion(topics.existing(deleted), index));
+        var topic = topics.existing(deleted);
+        var rest = with(nodes.withDirectories(
+                        DirectoryRules.afterRemoval(this, deleted, topic.partitions(), List.of())))
+                .with(topics.minus(deleted))
+                .withArchives(archives().afterDeletion(topic, index));
         return has(Feature.DELETED_TOPICS_ARE_REMEMBERED) ? rest.remembering(List.of(deleted)) : rest;
     }
 

@@ -1,11 +1,14 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /// What happens to partitions when brokers come and go.
 final class PartitionRules {
@@ -13,12 +16,12 @@ final class PartitionRules {
 
     /// The changes to the partitions of `broker` once its own change of standing is part of `state`.
     static List<MetadataEvent> afterChange(MetadataState state, BrokerId broker, ElectionReason reason) {
-        return changes(state, Set.of(broker), reason, Losses.NONE);
+        return changes(state, Set.of(broker), reason, _ -> Losses.NONE);
     }
 
     /// The changes to the partitions of these brokers once all of them are out of service in `state`.
     static List<MetadataEvent> afterLossOf(MetadataState state, Set<BrokerId> brokers) {
-        return changes(state, brokers, ElectionReason.LEADER_GONE, Losses.NONE);
+        return changes(state, brokers, ElectionReason.LEADER_GONE, _ -> Losses.NONE);
     }
 
     /// The changes to the partitions of `broker` once the registration of its new life is part of `state`.
@@ -28,18 +31,27 @@ final class PartitionRules {
     /// ([PreviousShutdown]), it leaves every in-sync and eligible set of which another can lead (R10). If its disks
     /// were wiped it leaves them all: nobody leads then where it was the last, unless somebody asks for an unclean
     /// election.
-    static List<MetadataEvent> afterNewLife(MetadataState state, BrokerId broker, PreviousShutdown end) {
-        return changes(state, Set.of(broker), ElectionReason.NEW_LIFE, Losses.ofNewLife(broker, end));
+    static List<MetadataEvent> afterNewLife(
+            MetadataState state, BrokerId broker, Function<TopicPartition, PreviousShutdown> ends) {
+        return changes(state, Set.of(broker), ElectionReason.NEW_LIFE, id -> Losses.ofNewLife(broker, ends.apply(id)));
     }
 
     private static List<MetadataEvent> changes(
-            MetadataState state, Set<BrokerId> brokers, ElectionReason reason, Losses losses) {
+            MetadataState state,
+            Set<BrokerId> brokers,
+            ElectionReason reason,
+            Function<TopicPartition, Losses> losses) {
         var changes = new ArrayList<MetadataEvent>();
         for (var topic : state.topics().byNames()) {
-            var change = new PartitionChange(state, topic, reason, losses);
+            // Reading a topic's configs costs more than changing a partition.
+            var byLosses = new HashMap<Losses, PartitionChange>();
             for (var partition : topic.partitions()) {
                 if (partition.replicas().stream().anyMatch(brokers::contains)) {
-                    change.of(partition).ifPresent(changes::add);
+                    byLosses.computeIfAbsent(
+                                    losses.apply(new TopicPartition(topic.id(), partition.partition())),
+                                    lost -> new PartitionChange(state, topic, reason, lost))
+                            .of(partition)
+                            .ifPresent(changes::add);
                 }
             }
         }

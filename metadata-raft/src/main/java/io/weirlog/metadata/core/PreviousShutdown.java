@@ -9,8 +9,8 @@ public enum PreviousShutdown {
     CLEAN,
     /// What had not been synced may be gone.
     UNCLEAN,
-    /// Some of the directories it had its logs in are gone, or are older copies. Which logs those had is not known
-    /// here.
+    /// Some of the directories it had its logs in are gone, or are older copies. [DirectoryRules] knows which logs
+    /// those had.
     PARTLY_WIPED,
     /// None of the directories it had its logs in is there any more.
     WIPED;
@@ -24,9 +24,11 @@ public enum PreviousShutdown {
         if (!next.directories().containsAll(before)) {
             return state.has(Feature.SYNCED_REPLICAS_SURVIVE_CRASHES) ? PARTLY_WIPED : UNCLEAN;
         }
-        if (GenerationRules.hasOlderCopy(state, next)) {
-            return PARTLY_WIPED;
-        }
+        return GenerationRules.hasOlderCopy(state, next) ? PARTLY_WIPED : ofProcess(state, former, next);
+    }
+
+    /// For the logs in a directory that is as the previous run left it.
+    static PreviousShutdown ofProcess(MetadataState state, BrokerImage former, RegisterBroker next) {
         boolean stoppedCleanly =
                 next.cleanlyStopped().filter(former.epoch()::equals).isPresent();
         boolean onlyKilled = state.has(Feature.BOOT_IDS)

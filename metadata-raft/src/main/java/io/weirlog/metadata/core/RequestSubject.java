@@ -63,6 +63,7 @@ final class RequestSubject {
             case MetadataCommand.CancelDrain cancel -> "unfence broker " + cancel.brokerId();
             case MetadataCommand.AlterCordon alter ->
                 alter.action() + " " + alter.directories() + " of broker " + alter.brokerId();
+            case MetadataCommand.AssignDirectories assign -> "directories of broker " + assign.brokerId();
             case MetadataCommand.RecordGeneration record -> "generation of broker " + record.brokerId();
             case MetadataCommand.UnregisterBroker unregister -> "unregister broker " + unregister.brokerId();
             case MetadataCommand.AllocateProducerIds allocate -> "producer ids for " + allocate.brokerId();

@@ -156,6 +156,20 @@ class CodecTest {
                         REQUEST, new BrokerId(300), CordonAction.EVACUATE, List.of(new UUID(0, 1))),
                 REQUEST_HEX + "f20117" + "08ac021003" + "1a10" + "00".repeat(15) + "01");
         golden.put(
+                new MetadataCommand.AssignDirectories(
+                        REQUEST,
+                        new BrokerId(3),
+                        new BrokerEpoch(9),
+                        7,
+                        Map.of(
+                                new TopicPartition(new TopicId(new UUID(1, 2)), 3),
+                                Optional.of(new UUID(8, 9)),
+                                new TopicPartition(new TopicId(new UUID(1, 2)), 4),
+                                Optional.empty())),
+                REQUEST_HEX + "fa0148" + "0809" + "1244" + "08031007" + "1a270a1000000000000000010000000000000002"
+                        + "121000000000000000080000000000000009" + "1a0103" + "1a150a1000000000000000010000000000000002"
+                        + "1a0104");
+        golden.put(
                 new MetadataCommand.RecordGeneration(REQUEST, new BrokerId(300), new BrokerEpoch(9), INCARNATION, 7),
                 REQUEST_HEX + "ba011b" + "08ac021009" + "1a14" + "0a1000000000000000050000000000000006" + "1007");
         golden.put(

@@ -65,6 +65,14 @@ class EventCodecTest {
                 new MetadataEvent.BrokerRegistered(BROKER),
                 new MetadataEvent.BrokerChanged(BROKER.with(false, false)),
                 new MetadataEvent.BrokerUnregistered(new BrokerId(3)),
+                new MetadataEvent.DirectoriesAssigned(
+                        new BrokerId(3),
+                        7,
+                        Map.of(
+                                new TopicPartition(new TopicId(new UUID(1, 2)), 3),
+                                Optional.of(new UUID(8, 9)),
+                                new TopicPartition(new TopicId(new UUID(1, 2)), 4),
+                                Optional.empty())),
                 new MetadataEvent.GenerationsChanged(new BrokerId(3), Map.of(new UUID(8, 9), 10L)),
                 new MetadataEvent.PartitionsCreated(TOPIC, "topic", List.of(PARTITION)),
                 new MetadataEvent.TopicConfigsChanged(TOPIC, "topic", Map.of("retention.ms", "2")),

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /// Mixes [RandomCommands] with the commands that the model of [MachineModelTest] does not follow: those for settings,
@@ -88,7 +89,7 @@ public final class RandomOperations {
     private MetadataCommand aboutBroker(RequestId id, BrokerImage broker, MetadataState state) {
         var epoch = random.nextInt(8) == 0 ? new BrokerEpoch(0) : broker.epoch();
         var directory = any(broker.directories());
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
             case 0 -> new MetadataCommand.CancelDrain(id, broker.id(), epoch);
             case 1 ->
                 new MetadataCommand.FenceBrokers(
@@ -100,6 +101,18 @@ public final class RandomOperations {
                 new MetadataCommand.AlterCordon(
                         id, broker.id(), any(List.of(CordonAction.values())), some(broker.directories()));
             case 4, 5 -> new MetadataCommand.RecordGeneration(id, broker.id(), epoch, directory, random.nextLong(1, 9));
+            case 6 -> {
+                var changes = new TreeMap<TopicPartition, Optional<UUID>>();
+                state.topics()
+                        .byNames()
+                        .forEach(topic -> changes.put(new TopicPartition(topic.id(), 0), Optional.of(directory)));
+                yield new MetadataCommand.AssignDirectories(
+                        id,
+                        broker.id(),
+                        epoch,
+                        state.replicaDirectories(broker.id()).version(),
+                        changes);
+            }
             default ->
                 new MetadataCommand.RegisterBroker(
                         id,

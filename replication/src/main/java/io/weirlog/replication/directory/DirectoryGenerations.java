@@ -132,8 +132,8 @@ public final class DirectoryGenerations {
             var recorded = witness.recorded(folder.path).orElse(0);
             if (folder.found < recorded) {
                 LOG.warn(
-                        "the data directory {} is an older copy: it has generation {}, and had reached {}. This"
-                                + " broker's replicas catch up before they may lead. A partition without other replicas"
+                        "the data directory {} is an older copy: it has generation {}, and had reached {}. Its"
+                                + " replicas catch up before they may lead. A partition without other replicas"
                                 + " continues without its later records (R10)",
                         folder.path,
                         folder.found,

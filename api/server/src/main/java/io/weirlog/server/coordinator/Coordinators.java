@@ -145,6 +145,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.BrokerUnregistered _,
                     MetadataEvent.SettingsChanged _,
                     MetadataEvent.GenerationsChanged _,
+                    MetadataEvent.DirectoriesAssigned _,
                     MetadataEvent.BrokerRegistered _,
                     MetadataEvent.TopicConfigsChanged _,
                     MetadataEvent.ControllerRegistered _,

@@ -176,6 +176,7 @@ public final class TroubleTimes implements MetadataListener {
                         MetadataEvent.ArchivesForgotten _,
                         MetadataEvent.SettingsChanged _,
                         MetadataEvent.GenerationsChanged _,
+                        MetadataEvent.DirectoriesAssigned _,
                         MetadataEvent.ControllerRegistered _,
                         MetadataEvent.ControllerUnregistered _,
                         MetadataEvent.FeatureLevelFinalized _,

@@ -11,6 +11,7 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.replication.MetadataDirectories;
 import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
 import java.io.IOException;
@@ -117,9 +118,14 @@ final class BrokerStorage implements AutoCloseable {
         return reserve;
     }
 
-    /// In-sync sets and generations are proposed under the epoch that this life of the broker was given.
+    /// In-sync sets, directories and generations are proposed under the epoch that this life of the broker was given.
     void registered(BrokerEpoch epoch) {
         isrController.registered(epoch);
+        partitions
+                .disks()
+                .reports()
+                .begin(new MetadataDirectories(
+                        self, epoch, devices.directoryIds(), metadata.client(), metadata.feed()::image));
         partitions
                 .disks()
                 .allowJournals(

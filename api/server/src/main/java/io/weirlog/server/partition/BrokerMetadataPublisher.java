@@ -94,6 +94,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 case MetadataEvent.BrokerChanged(var broker) -> standingChanged(image, broker.id());
                 case MetadataEvent.GenerationsChanged(var broker, var generations) ->
                     LOG.debug("the directories of broker {} have the generations {}", broker, generations);
+                case MetadataEvent.DirectoriesAssigned _ -> LOG.debug("directories of replicas were recorded");
                 case MetadataEvent.BrokerUnregistered(var id) -> LOG.debug("broker {} unregistered", id);
                 case MetadataEvent.BrokerRegistered(var broker) -> standingChanged(image, broker.id());
                 case MetadataEvent.PartitionsCreated created -> assign(image, created.topicId());

@@ -1,0 +1,122 @@
+package io.weirlog.replication.directory;
+
+import io.weirlog.common.TopicPartition;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the metadata's record of each replica's data directory up to date (ADR 39). Nothing waits for a report, except
+/// a move between disks: the metadata forget the replica's directory first, so that no crash leaves them wrong.
+///
+/// Thread-safe. No method waits for a disk or for the controller.
+public final class DirectoryReports {
+    /// The cluster's metadata.
+    public interface Registry {
+        /// Returns the newest record that this node has; empty if nothing is to be recorded.
+        Optional<Recorded> recorded();
+
+        /// Proposes the first of these changes, as many as fit into a command. They count only if the record still has
+        /// this version, which they then raise. The future completes when the attempt has ended.
+        CompletableFuture<?> record(long version, Map<TopicPartition, Optional<Path>> changes);
+    }
+
+    public record Recorded(long version, Function<TopicPartition, Optional<Path>> folderOf) {}
+
+    /// @param doubtfulBefore an earlier report may still name its directory while the version is lower
+    private record Leaving(TopicPartition id, long doubtfulBefore) {}
+
+    private final Supplier<Map<TopicPartition, Optional<Path>>> openLogs;
+    private @Nullable Registry registry;
+    private @Nullable Leaving leaving;
+    private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
+    /// From this version on, no report so far can count any more.
+    private long settledVersion;
+
+    private volatile boolean isDue = true;
+
+    /// @param openLogs returns each replica's data directory, which is empty while its log is not in service
+    public DirectoryReports(Supplier<Map<TopicPartition, Optional<Path>>> openLogs) {
+        this.openLogs = openLogs;
+    }
+
+    /// To be called once the broker is registered, and before it opens a log.
+    public synchronized void begin(Registry metadata) {
+        registry = metadata;
+    }
+
+    public void logOpened() {
+        isDue = true;
+    }
+
+    /// Reports what has changed, and repeats a report that was lost.
+    public synchronized void tick() {
+        if (isDue) {
+            report(attempt.isDone(), Map.of());
+        }
+    }
+
+    /// Whether a log may change its directory now. The caller asks until it may, and then calls [#moveEnded].
+    public synchronized boolean mayLeave(TopicPartition id) {
+        var asking = leaving == null ? new Leaving(id, settledVersion) : leaving;
+        leaving = asking;
+        boolean isUnknown = recorded().map(known -> isUnknown(asking, known)).orElse(true);
+        if (!isUnknown) {
+            report(false, Map.of());
+        }
+        return isUnknown;
+    }
+
+    private static boolean isUnknown(Leaving log, Recorded known) {
+        return known.version() >= log.doubtfulBefore()
+                && known.folderOf().apply(log.id()).isEmpty();
+    }
+
+    /// @param target empty unless the log is durably there
+    public synchronized void moveEnded(Optional<Path> target) {
+        var ended = leaving;
+        leaving = null;
+        if (ended != null) {
+            report(false, target.isPresent() ? Map.of(ended.id(), target) : Map.of());
+        }
+    }
+
+    private Optional<Recorded> recorded() {
+        return Optional.ofNullable(registry).flatMap(Registry::recorded);
+    }
+
+    private void report(boolean mayRepeat, Map<TopicPartition, Optional<Path>> arrived) {
+        var known = recorded().filter(found -> mayRepeat || found.version() >= settledVersion);
+        isDue = known.isEmpty();
+        if (known.isEmpty()) {
+            return;
+        }
+        var changes = changes(known.get(), arrived);
+        // An empty report voids a delayed one, which may have become wrong.
+        if (!changes.isEmpty() || known.get().version() < settledVersion) {
+            isDue = true;
+            settledVersion = known.get().version() + 1;
+            attempt = Objects.requireNonNull(registry).record(known.get().version(), changes);
+        }
+    }
+
+    private Map<TopicPartition, Optional<Path>> changes(Recorded known, Map<TopicPartition, Optional<Path>> arrived) {
+        var folders = new HashMap<>(openLogs.get());
+        folders.putAll(arrived);
+        if (folders.values().removeIf(Optional::isEmpty)) {
+            isDue = true;
+        }
+        if (leaving != null) {
+            folders.put(leaving.id(), Optional.empty());
+        }
+        folders.entrySet()
+                .removeIf(folder -> known.folderOf().apply(folder.getKey()).equals(folder.getValue()));
+        return new TreeMap<>(folders);
+    }
+}
