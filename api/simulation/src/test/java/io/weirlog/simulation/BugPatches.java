@@ -67,6 +67,13 @@ final class BugPatches {
                 List.of(new Patch.Returns("io.weirlog.metadata.controller.LogEnd", "covers", true));
             case POWER_FAILURE_NEEDS_OPERATOR ->
                 List.of(new Patch.Returns(LOG_ELECTIONS, "isBackFromPowerFailure", false));
+            case UNSYNCED_COPY_JOINS ->
+                List.of(new Patch.Returns("io.weirlog.replication.core.JoiningCopy", "awaitsSync", false));
+            case ABSENT_DIRECTORY_TAKEN_FOR_EMPTY ->
+                List.of(new Patch.Returns(
+                        "io.weirlog.replication.directory.UncertainLogs", "hasAbsentDirectory", false));
+            case SOUND_DIRECTORY_DISTRUSTED ->
+                List.of(new Patch.Returns("io.weirlog.metadata.core.DirectoryRules", "isSound", false));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
                 List.of(new Patch.Skip("io.weirlog.server.partition.BrokerMetadataPublisher", "letGo"));
             case CRASHED_REPLICAS_LEAVE ->

@@ -119,6 +119,10 @@ final class BugSeeds {
             case DAMAGE_FAILS_DIRECTORY ->
                 plan.has(ROT_AFTER_ROLL) && !plan.compacted() && plan.appendEveryMicros() > 120_000;
             case HUNG_LEADER_STAYS, HUNG_REPLICA_REJOINS, SLOW_ALIKE_LEAVE -> plan.has(Fault.HANGS) && !needsAll(plan);
+            case UNSYNCED_COPY_JOINS ->
+                plan.has(Fault.CRASH_AROUND_MOVE) && plan.replicas() < plan.nodes() && !syncs(plan);
+            case ABSENT_DIRECTORY_TAKEN_FOR_EMPTY, SOUND_DIRECTORY_DISTRUSTED ->
+                plan.has(Fault.DIRECTORY_LEFT_OUT) && needsAll(plan) && syncs(plan);
             case SHORT_LOG_TRUSTED -> plan.has(Fault.LOST_FOLDER) && needsAll(plan);
             case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK) && needsAll(plan);
             default ->

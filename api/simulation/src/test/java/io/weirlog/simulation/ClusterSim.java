@@ -40,6 +40,7 @@ public final class ClusterSim {
 
     final SimFaults faults;
     final SimLosses losses;
+    final SimLeftOutDirectory leftOut;
     final SimDamage damage;
     final SimHangs hangs;
     final SimRot rot;
@@ -75,6 +76,7 @@ public final class ClusterSim {
 
         this.faults = new SimFaults(this);
         this.losses = new SimLosses(this);
+        this.leftOut = new SimLeftOutDirectory(this);
         this.damage = new SimDamage(this);
         this.hangs = new SimHangs(this);
         this.rot = new SimRot(this);
@@ -217,7 +219,7 @@ public final class ClusterSim {
         world.say(plan::toString);
         activities.addAll(List.of(new SimReaders(this), new SimLookups(this), new SimConsumers(this)));
         activities.addAll(List.of(faults, losses, damage, hangs, rot, new SimRivals(this), new SoundnessCheck(this)));
-        activities.add(new SimAmbushes(this));
+        activities.addAll(List.of(new SimAmbushes(this), new SimMoveCrashes(this), leftOut));
         Stream.of(Operation.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         Stream.of(Workload.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         activities.add(new SimCommittedReaders(this));

@@ -11,7 +11,8 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
             new Exclusion(
                     "one good copy",
                     EnumSet.of(Fault.BATCH_BITS),
-                    EnumSet.of(Fault.UNCLEAN_ELECTION, Fault.FAILING_DISK, Fault.DAMAGED_TAIL),
+                    EnumSet.of(
+                            Fault.UNCLEAN_ELECTION, Fault.FAILING_DISK, Fault.DAMAGED_TAIL, Fault.DIRECTORY_LEFT_OUT),
                     "a repair needs a good copy, which these may take at a moment that no guard can foresee"),
             new Exclusion(
                     "one loss",

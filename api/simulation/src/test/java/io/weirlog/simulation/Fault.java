@@ -40,6 +40,8 @@ enum Fault implements Ingredient {
     AMBUSHES,
     /// See [SimRivals].
     UNCLEAN_ELECTION,
+    /// See [SimMoveCrashes].
+    CRASH_AROUND_MOVE,
     /// See [SimHangs].
     HANGS,
     /// A stopped broker's indexes are damaged: see [SimDamage].
@@ -58,6 +60,8 @@ enum Fault implements Ingredient {
     OLDER_FOLDER,
     /// A log ends in the middle of an earlier segment.
     SHORT_SEGMENT,
+    /// See [SimLeftOutDirectory].
+    DIRECTORY_LEFT_OUT,
     /// All data directories are put back from an older copy.
     OLDER_DISK,
     /// Every call to the store fails.

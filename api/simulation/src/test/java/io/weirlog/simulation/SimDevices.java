@@ -33,7 +33,7 @@ record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
 
     @Override
     public AbsentDirectories absentDirectories() {
-        return AbsentDirectories.NONE;
+        return node.absent();
     }
 
     @Override

@@ -63,6 +63,7 @@ final class SimDiskMoves implements Activity {
     private void request(SimLife life, SimReplica replica) {
         var target = targets.get(replica);
         if (target != null
+                && replica.node().folders().contains(target)
                 && life.partitions().moves().request(replica.id(), target) == DirectoryMoves.Outcome.DONE
                 && isIn(replica, target)) {
             world.tookEffect(Operation.DISK_MOVES);

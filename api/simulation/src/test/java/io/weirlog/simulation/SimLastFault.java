@@ -52,6 +52,7 @@ final class SimLastFault {
                 .filter(node -> (plan.durability() == Durability.PAGE_CACHE && node.hasFailedSync())
                         || !isKnownByBootId(node)
                         || cluster.damage.afflicts(node)
+                        || cluster.leftOut.afflicts(node)
                         || cluster.losses.afflicts(node))
                 .map(SimNode::id)
                 .toList();

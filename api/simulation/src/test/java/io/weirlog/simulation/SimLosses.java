@@ -53,8 +53,8 @@ final class SimLosses implements Activity {
 
     @Override
     public void start() {
-        cluster.plan
-                .among(Fault.LOSSES)
+        cluster.plan.among(Fault.LOSSES).stream()
+                .filter(kind -> kind != Fault.DIRECTORY_LEFT_OUT)
                 .forEach(kind -> world.after(scaled(1_000_000 + random.nextInt(3_000_000)), () -> copy(kind)));
     }
 
@@ -124,19 +124,22 @@ final class SimLosses implements Activity {
         }
         end(node);
         var done = kind == Fault.OLDER_DISK ? putDiskBack(copy) : harmReplica(kind, copy);
-        done.ifPresent(what -> {
-            victim = Optional.of(node);
-            world.tookEffect(kind);
-            world.note(what, node.number(), 0, 0);
-            world.say(() -> "loss on " + node + ": " + what);
-            if (random.nextBoolean()) {
-                returnFirst(node);
-            }
-        });
+        done.ifPresent(what -> lost(kind, node, what));
         return done.isPresent();
     }
 
-    private void end(SimNode node) {
+    /// Notes the loss of a stopped broker, and may let that broker return before all others.
+    void lost(Fault kind, SimNode node, String what) {
+        victim = Optional.of(node);
+        world.tookEffect(kind);
+        world.note(what, node.number(), 0, 0);
+        world.say(() -> "loss on " + node + ": " + what);
+        if (random.nextBoolean()) {
+            returnFirst(node);
+        }
+    }
+
+    void end(SimNode node) {
         if (cluster.plan.durability() == Durability.FSYNC && random.nextBoolean()) {
             node.crash();
         } else {

@@ -109,10 +109,11 @@ final class SimMetadata {
 
     private void count(MetadataCommand command) {
         proposals++;
-        trailingProposals +=
-                command instanceof MetadataCommand.RecordGeneration || command instanceof MetadataCommand.AssignDirectories || command instanceof MetadataCommand.AlterArchive
-                        ? 1
-                        : 0;
+        trailingProposals += command instanceof MetadataCommand.RecordGeneration
+                        || command instanceof MetadataCommand.AssignDirectories
+                        || command instanceof MetadataCommand.AlterArchive
+                ? 1
+                : 0;
     }
 
     /// Runs an action at the next proposal that matches, in place of any earlier interception.

@@ -11,7 +11,7 @@ import io.weirlog.log.Journal;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.replication.ReplicaManagerConfig;
-import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.sync.SyncConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -40,6 +41,8 @@ final class SimNode {
     /// The identities of its data directories.
     private List<UUID> directories;
 
+    private Optional<Path> leftOut = Optional.empty();
+    private AbsentDirectories absent = AbsentDirectories.NONE;
     private @Nullable SimLife life;
     private int lives;
     /// How often its machine was started.
@@ -149,12 +152,27 @@ final class SimNode {
         return micros + 50_000 + chance.nextInt(450_000);
     }
 
+    /// Returns the configured data directories.
     List<Path> folders() {
-        return folders;
+        return folders.stream()
+                .filter(folder -> !leftOut.equals(Optional.of(folder)))
+                .toList();
     }
 
     List<UUID> directories() {
-        return directories;
+        return folders().stream().map(folders::indexOf).map(directories::get).toList();
+    }
+
+    /// Configures a stopped node without one of its data directories, or with all of them again.
+    void leaveOut(Optional<Path> folder) {
+        leftOut = folder;
+        absent = folder.map(
+                        path -> new AbsentDirectories(Map.of(path, "give-up"), () -> absent = AbsentDirectories.NONE))
+                .orElse(AbsentDirectories.NONE);
+    }
+
+    AbsentDirectories absent() {
+        return absent;
     }
 
     UUID bootId() {
@@ -179,7 +197,7 @@ final class SimNode {
     /// Returns sizes and intervals that are smaller than a configuration allows.
     ReplicaManagerConfig partitionsConfig(ReplicaManagerConfig configured) {
         return new ReplicaManagerConfig(
-                folders.stream().map(DataDirectory::of).toList(),
+                configured.dataDirectories(),
                 configured.absent(),
                 1 + number % 2,
                 256,
@@ -275,6 +293,7 @@ final class SimNode {
     /// The disks of a stopped node are replaced by a copy of them.
     void putBack(FaultyStorage copy) {
         disk = copy;
+        cleanlyStopped = null;
     }
 
     void stopCleanly() {

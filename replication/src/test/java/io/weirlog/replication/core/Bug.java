@@ -97,6 +97,12 @@ public enum Bug {
     ELECTED_BY_POSITION,
     /// A partition stays without a leader although all its replicas are back from a power failure.
     POWER_FAILURE_NEEDS_OPERATOR,
+    /// R8: an added replica joins the in-sync set while its copy is only in the page cache.
+    UNSYNCED_COPY_JOINS,
+    /// L10: the logs of a data directory that is left out are created anew.
+    ABSENT_DIRECTORY_TAKEN_FOR_EMPTY,
+    /// R10: a missing data directory costs the trust in the replicas of the other ones.
+    SOUND_DIRECTORY_DISTRUSTED,
     /// KIP-890: a batch that comes after the end of its transaction begins one that nobody ends.
     TRANSACTION_BEGINS_UNCONFIRMED,
     /// That a transaction is open was said before its marker came, and counts for the batch after it.
