@@ -97,13 +97,22 @@ public final class KeptTails {
         return found.values().stream().flatMap(List::stream).toList();
     }
 
+    /// Lists a directory that an operator may have deleted.
+    static List<String> names(Storage storage, Path directory) {
+        try {
+            return storage.list(directory);
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
     static List<Tail> in(Storage storage, Path root) {
         var tails = new ArrayList<Tail>();
-        for (var name : StrayDirectories.names(storage, root.resolve(FOLDER))) {
+        for (var name : names(storage, root.resolve(FOLDER))) {
             var parts = NAME.matcher(name);
             var parent = root.resolve(FOLDER).resolve(name);
             if (parts.matches()) {
-                StrayDirectories.names(storage, parent)
+                names(storage, parent)
                         .forEach(partition -> tails.add(new Tail(
                                 parent.resolve(partition),
                                 Risk.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),

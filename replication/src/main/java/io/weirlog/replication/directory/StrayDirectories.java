@@ -4,7 +4,6 @@ import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -35,21 +34,14 @@ final class StrayDirectories {
 
     /// The size of all files in the stray directories of a data directory. An operator may be deleting them meanwhile.
     static long sizeBytes(Storage storage, Path root) {
-        var strays = names(storage, root).stream()
+        var strays = KeptTails.names(storage, root).stream()
                 .filter(name -> STRAY.matcher(name).matches() && !name.equals(KeptTails.FOLDER))
                 .map(root::resolve);
         return Stream.concat(strays, KeptTails.in(storage, root).stream().map(KeptTails.Tail::directory))
-                .flatMap(directory -> names(storage, directory).stream().map(directory::resolve))
+                .flatMap(directory ->
+                        KeptTails.names(storage, directory).stream().map(directory::resolve))
                 .mapToLong(file -> sizeOrZero(storage, file))
                 .sum();
-    }
-
-    static List<String> names(Storage storage, Path directory) {
-        try {
-            return storage.list(directory);
-        } catch (IOException e) {
-            return List.of();
-        }
     }
 
     private static long sizeOrZero(Storage storage, Path file) {
