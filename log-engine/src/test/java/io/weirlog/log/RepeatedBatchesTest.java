@@ -215,6 +215,19 @@ class RepeatedBatchesTest {
     }
 
     @Test
+    void aReplicaThatBeginsDeepInASegmentGetsItsProducersWithoutARead() throws IOException {
+        log.append(List.of(TestLogs.batch(SequenceSearch.HEADERS_MAX, 1)), epoch, TestLogs.NOW);
+        fill(2);
+        var start = log.logEndOffset();
+        var expected = log.producers();
+        append(4, "copied");
+        log.deleteRecordsBefore(start);
+        var reads = disk.faults().calls(Operation.READ);
+        assertEquals(expected, StartingProducers.of(log, start));
+        assertEquals(reads, disk.faults().calls(Operation.READ));
+    }
+
+    @Test
     void aSearchIsBounded() throws IOException {
         append(0, "a");
         appendOthers(SequenceSearch.HEADERS_MAX);

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,27 @@ class PartitionAppendsTest {
                 new AppendResult.NotAppended(new AppendRefusal.UnexpectedOffset(end.plus(2), end)),
                 get(appendFrom(7, 0, 38, Optional.of(end.plus(2)))));
         assertEquals(end, broker.leading().log().logEndOffset());
+    }
+
+    @Test
+    @Tag("long")
+    void searchesForOldBatchesDelayNoOtherAppend() throws Exception {
+        broker.host(LogConfig.defaults());
+        get(appendFrom(7, 0, 0, Optional.empty()));
+        for (var i = 0; i < 9_000; i++) {
+            get(broker.append(Acks.NONE, Optional.empty(), 20_000));
+        }
+        for (var i = 1; i <= 5; i++) {
+            get(appendFrom(7, 0, 2 * i, Optional.empty()));
+        }
+        var old = new ArrayList<CompletableFuture<AppendResult>>();
+        for (var i = 0; i < 1_000; i++) {
+            old.add(appendFrom(7, 0, 0, Optional.empty()));
+        }
+        assertInstanceOf(AppendResult.Appended.class, broker.append());
+        var answered = (int) old.stream().filter(CompletableFuture::isDone).count();
+        assertTrue(answered < old.size(), "the append has waited for all searches");
+        assertInstanceOf(AppendResult.Repeated.class, get(old.get(answered)));
     }
 
     @Test

@@ -94,7 +94,7 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
         appended(ONE);
         reachable.remove(ONE);
         transport(TWO).cut(ONE);
-        await(() -> controller().current().metadata().inSync().size() == 2);
+        await(() -> broker(ONE).isUnderMinInSync(ID));
         var refused = assertInstanceOf(
                 AppendResult.NotAppended.class, append(ONE, Acks.ALL).get(20, TimeUnit.SECONDS));
         assertEquals(new AppendRefusal.NotEnoughReplicas(2, 3), refused.refusal());
@@ -147,7 +147,7 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
         transport(THREE).cut(ONE);
         var first = append(ONE, 0);
         var again = append(ONE, 0);
-        await(() -> controller().current().metadata().inSync().equals(List.of(ONE)));
+        await(() -> broker(ONE).isUnderMinInSync(ID));
         var refused = append(ONE, 2);
         assertInstanceOf(AppendResult.NotAppended.class, refused.get(20, TimeUnit.SECONDS), "too few in sync");
         var late = append(ONE, 0);

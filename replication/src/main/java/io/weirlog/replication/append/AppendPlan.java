@@ -26,6 +26,12 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
     /// @param first where it lies, if anybody knows
     /// @param end at or behind its end
     public record Repeated(AppendCommand command, Optional<Place> first, Offset end) {
+        /// Answers without a comparison.
+        public void abandon(AppendResult.Unknown outcome) {
+            command.batch().close();
+            command.complete(outcome);
+        }
+
         /// Compares the batch with the log, which must hold the accepted ones by now. Empty if that has to wait.
         public Optional<AppendResult.Repeated> answer(PartitionLog log, LeaderEpoch epoch, Durability durability) {
             var batch = command.batch().buffer();

@@ -7,10 +7,10 @@ import io.weirlog.log.EpochEnd;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.log.ReadResult;
+import io.weirlog.log.StartingProducers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// What a role may know of its replica's log: where it begins and ends, and which epochs wrote it. Read only; the log
 /// changes by the effects of the role alone, between two of its steps.
@@ -52,19 +52,6 @@ public interface LogOutline {
     /// replica then knows only the producers of the batches that it copies.
     default Optional<List<ProducerTable.Entry>> producersAt(Offset offset) {
         return Optional.empty();
-    }
-
-    /// Forgotten producers stay forgotten. Open transactions are left out: their earlier records are gone, and
-    /// compaction may have dropped the markers that would end them.
-    private static List<ProducerTable.Entry> ofDeletedRecords(PartitionLog log, Offset end) throws IOException {
-        var live = log.producers().stream().map(ProducerTable.Entry::producerId).collect(Collectors.toSet());
-        if (live.isEmpty()) {
-            return List.of();
-        }
-        return log.producersAt(end).stream()
-                .filter(producer -> live.contains(producer.producerId()))
-                .map(ProducerTable.Entry::withoutTransaction)
-                .toList();
     }
 
     static LogOutline of(PartitionLog log) {
@@ -134,7 +121,9 @@ public interface LogOutline {
                     if (log.tier().isEnabled()) {
                         return Optional.of(log.producersAt(offset));
                     }
-                    return offset.equals(Offset.ZERO) ? Optional.empty() : Optional.of(ofDeletedRecords(log, offset));
+                    return offset.equals(Offset.ZERO)
+                            ? Optional.empty()
+                            : Optional.of(StartingProducers.of(log, offset));
                 } catch (IOException e) {
                     // The log has reported the damage. A damaged leader needs a second replica more than ever.
                     return Optional.empty();

@@ -14,6 +14,7 @@ import io.weirlog.replication.append.LeaderTransactions;
 import io.weirlog.replication.append.MarkerAppend;
 import io.weirlog.replication.append.PendingAppends;
 import io.weirlog.replication.append.PendingAppends.Pending;
+import io.weirlog.replication.append.SearchQueue;
 import io.weirlog.replication.core.LeaderPartition;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.link.FreshBatches;
@@ -38,6 +39,7 @@ final class LeaderAppends {
     private final LeaderTransactions transactions;
     private final Runnable appended;
     private final Durability durability;
+    private final SearchQueue searches;
     private final PendingAppends awaitingLocal = new PendingAppends(PENDING_APPENDS_MAX);
     private final PendingAppends awaitingHighWatermark = new PendingAppends(PENDING_APPENDS_MAX);
     /// Writes that the watermark has not passed; not all of them if there are very many.
@@ -67,6 +69,7 @@ final class LeaderAppends {
         this.transactions = transactions;
         this.appended = appended;
         this.durability = log.config().durability();
+        this.searches = new SearchQueue(services.clock()::nanoTime, this::answerRepeated);
     }
 
     /// Refuses what is too late, unexpected or too much, and writes the rest in this order, at once.
@@ -79,14 +82,22 @@ final class LeaderAppends {
         } finally {
             // Nobody else knows of them, if something was thrown.
             if (!isWritten) {
-                plan.repeated().forEach(repeated -> {
-                    repeated.command().batch().close();
-                    repeated.command().complete(failedWrite("the log failed"));
-                });
+                plan.repeated().forEach(repeated -> repeated.abandon(failedWrite("the log failed")));
             }
         }
         if (isWritten) {
-            plan.repeated().forEach(this::answerRepeated);
+            plan.repeated().forEach(this::answerOrQueue);
+        }
+    }
+
+    private void answerOrQueue(AppendPlan.Repeated repeated) {
+        // After a failed write, later appends could fill the offsets that a waiting one relies on.
+        if (repeated.first().isPresent()
+                || isMarker(repeated.command())
+                || repeated.end().isAfter(log.logEndOffset())) {
+            answerRepeated(repeated);
+        } else {
+            searches.add(repeated);
         }
     }
 
@@ -248,10 +259,14 @@ final class LeaderAppends {
     }
 
     boolean hasWaiters() {
-        return !awaitingLocal.isEmpty() || !awaitingHighWatermark.isEmpty() || !transactions.isEmpty();
+        return !awaitingLocal.isEmpty()
+                || !awaitingHighWatermark.isEmpty()
+                || !transactions.isEmpty()
+                || !searches.isEmpty();
     }
 
     void expire(long nowNanos) {
+        searches.tick(nowNanos);
         awaitingLocal.expire(nowNanos);
         awaitingHighWatermark.expire(nowNanos);
         transactions.expire(nowNanos);
@@ -274,6 +289,7 @@ final class LeaderAppends {
 
     /// Whoever waits is told that nobody knows.
     void end(AppendResult.UnknownCause cause, String message) {
+        searches.drain(new AppendResult.Unknown(cause, message));
         awaitingLocal.drain(pending -> new AppendResult.Unknown(cause, message));
         awaitingHighWatermark.drain(pending -> new AppendResult.Unknown(cause, message));
         transactions.end(

@@ -1,0 +1,78 @@
+package io.weirlog.replication.append;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Paces the repeated batches that a leader must search in its log. A small request can cause thousands of reads, and
+/// the shard's other partitions wait for them. For the owner thread.
+public final class SearchQueue {
+    static final int WAITING_MAX = 10_000;
+    /// Searches get one part in so many of the owner's time.
+    private static final int TIME_PARTS = 5;
+    /// A few searches may use the share of this period at once.
+    private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final ArrayDeque<AppendPlan.Repeated> waiting = new ArrayDeque<>();
+    private final LongSupplier nanoTime;
+    private final Consumer<AppendPlan.Repeated> search;
+    private long usedUntilNanos;
+
+    /// @param search answers the append and closes its batch
+    public SearchQueue(LongSupplier nanoTime, Consumer<AppendPlan.Repeated> search) {
+        this.nanoTime = nanoTime;
+        this.search = search;
+        this.usedUntilNanos = nanoTime.getAsLong();
+    }
+
+    /// Searches at once if the share allows it, and otherwise in a later [#tick].
+    public void add(AppendPlan.Repeated repeated) {
+        if (waiting.size() == WAITING_MAX) {
+            timeOut(repeated);
+        } else {
+            waiting.add(repeated);
+            searchWithinShare();
+        }
+    }
+
+    public void tick(long nowNanos) {
+        for (var left = waiting.size(); left > 0; left--) {
+            var repeated = waiting.remove();
+            if (repeated.command().deadlineNanos() - nowNanos <= 0) {
+                timeOut(repeated);
+            } else {
+                waiting.add(repeated);
+            }
+        }
+        searchWithinShare();
+    }
+
+    private void searchWithinShare() {
+        var nowNanos = nanoTime.getAsLong();
+        while (!waiting.isEmpty() && usedUntilNanos - nowNanos < BURST_NANOS) {
+            var begunNanos = nowNanos;
+            search.accept(waiting.remove());
+            nowNanos = nanoTime.getAsLong();
+            usedUntilNanos =
+                    begunNanos + Math.max(0, usedUntilNanos - begunNanos) + TIME_PARTS * (nowNanos - begunNanos);
+        }
+    }
+
+    public boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /// Answers all waiting appends without a search.
+    public void drain(AppendResult.Unknown outcome) {
+        while (!waiting.isEmpty()) {
+            waiting.remove().abandon(outcome);
+        }
+    }
+
+    private static void timeOut(AppendPlan.Repeated repeated) {
+        repeated.abandon(new AppendResult.Unknown(
+                AppendResult.UnknownCause.TIMED_OUT,
+                "its sequence was used before, and the broker is busy comparing other old batches"));
+    }
+}
