@@ -130,7 +130,7 @@ class PartitionAppendsTest {
         var results = new ArrayList<CompletableFuture<AppendResult>>();
         for (var i = 0; i < 40; i++) {
             var builder = new RecordBatchBuilder(Compression.NONE, 128);
-            builder.append(1000, null, new byte[] {(byte) i}, List.of());
+            builder.append(System.currentTimeMillis(), null, new byte[] {(byte) i}, List.of());
             builder.producer(7, (short) 0, i / 2);
             results.add(broker.append(builder, Acks.ALL, Optional.empty(), 20_000));
         }
