@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. No method waits for a disk or for the controller.
 public final class DirectoryReports {
+    /// A log that has just opened is in service within these ticks, as a rule.
+    private static final int EAGER_TICKS = 4;
+    /// A replica may stay offline for days, and each search visits all replicas.
+    private static final int OFFLINE_SEARCH_TICKS = 60;
+
     /// The cluster's metadata.
     public interface Registry {
         /// Returns the newest record that this node has; empty if nothing is to be recorded.
@@ -39,6 +44,8 @@ public final class DirectoryReports {
     /// From this version on, no report so far can count any more.
     private long settledVersion;
 
+    private boolean hasOfflineLogs;
+    private long quietTicks;
     private volatile boolean isDue = true;
 
     /// @param openLogs returns each replica's data directory, which is empty while its log is not in service
@@ -57,7 +64,8 @@ public final class DirectoryReports {
 
     /// Reports what has changed, and repeats a report that was lost.
     public synchronized void tick() {
-        if (isDue) {
+        quietTicks++;
+        if (isDue || (hasOfflineLogs && (quietTicks <= EAGER_TICKS || quietTicks % OFFLINE_SEARCH_TICKS == 0))) {
             report(attempt.isDone(), Map.of());
         }
     }
@@ -93,6 +101,7 @@ public final class DirectoryReports {
 
     private void report(boolean mayRepeat, Map<TopicPartition, Optional<Path>> arrived) {
         var known = recorded().filter(found -> mayRepeat || found.version() >= settledVersion);
+        quietTicks = isDue ? 0 : quietTicks;
         isDue = known.isEmpty();
         if (known.isEmpty()) {
             return;
@@ -109,9 +118,7 @@ public final class DirectoryReports {
     private Map<TopicPartition, Optional<Path>> changes(Recorded known, Map<TopicPartition, Optional<Path>> arrived) {
         var folders = new HashMap<>(openLogs.get());
         folders.putAll(arrived);
-        if (folders.values().removeIf(Optional::isEmpty)) {
-            isDue = true;
-        }
+        hasOfflineLogs = folders.values().removeIf(Optional::isEmpty);
         if (leaving != null) {
             folders.put(leaving.id(), Optional.empty());
         }

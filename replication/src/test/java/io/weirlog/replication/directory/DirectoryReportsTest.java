@@ -8,11 +8,14 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +76,24 @@ class DirectoryReportsTest implements DirectoryReports.Registry {
         assertTrue(reports.mayLeave(ID));
         delayed.removeLast().run();
         assertEquals(Optional.empty(), folder);
+    }
+
+    @Test
+    void anOfflineReplicaCausesFewSearchesAndIsReportedOnItsReturn() {
+        var searches = new AtomicInteger();
+        var logs = new HashMap<>(Map.of(ID, Optional.<Path>empty()));
+        var waiting = new DirectoryReports(() -> {
+            searches.incrementAndGet();
+            return logs;
+        });
+        waiting.begin(this);
+        IntStream.range(0, 100).forEach(_ -> waiting.tick());
+        assertTrue(searches.get() < 10, searches + " searches");
+
+        logs.put(ID, SOURCE);
+        IntStream.range(0, 60).forEach(_ -> waiting.tick());
+        delayed.removeFirst().run();
+        assertEquals(SOURCE, folder);
     }
 
     @Test
