@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -108,6 +109,14 @@ public final class ReplicaDisks {
     /// The data directories, with the reason of those that are out of service.
     public Map<Path, Optional<String>> dataDirectories() {
         return directories.states();
+    }
+
+    /// Returns `UncertainLogs.absentDirectories` under the paths that they had in [#dataDirectories].
+    public Map<Path, Optional<String>> absentDirectories() {
+        var name = String.valueOf(configured().getFirst().path().getFileName());
+        var states = new TreeMap<Path, Optional<String>>();
+        directories.uncertain().absentDirectories().forEach((root, cause) -> states.put(root.resolve(name), cause));
+        return states;
     }
 
     /// See `UncertainLogs.problems`.

@@ -8,6 +8,9 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,6 +74,38 @@ class MissingDirectoryTest {
         cluster.stop(3);
         restartWith(second + "," + first);
         assertEquals(List.of("old", "new"), cluster.node(2).values("t", 1));
+    }
+
+    @Test
+    void aLeftOutDirectoryIsOfflineWhileAReplicaWaitsForIt() throws Exception {
+        cluster.stop(2);
+        cluster.stop(3);
+        cluster.with(2, ConfigKeys.DATA_DIRS, first.toString())
+                .with(2, ConfigKeys.HTTP_PORT, "0")
+                .start(2);
+        var path = second.resolve("partitions").toString();
+        var gauge = "weirlog_data_directory_offline{directory=\"" + path + "\",node=\"2\"} ";
+        await(() -> offlineDirectories().equals(List.of(path)));
+        assertTrue(metrics().contains(gauge + "1.0"));
+
+        cluster.start(3);
+        await(() -> offlineDirectories().isEmpty());
+        assertTrue(metrics().contains(gauge + "0.0"));
+    }
+
+    private List<String> offlineDirectories() {
+        return cluster.node(2).client().disks().list().stream()
+                .filter(disk -> disk.failure().isPresent())
+                .map(disk -> disk.path())
+                .toList();
+    }
+
+    private String metrics() throws IOException {
+        var port = cluster.node(2).node.httpPort().orElseThrow();
+        try (var page =
+                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test

@@ -96,13 +96,24 @@ public final class UncertainLogs {
         return unneeded;
     }
 
+    /// Returns the former entries of `data.dirs` that are absent, each with the cause if replicas wait for it.
+    public synchronized Map<Path, Optional<String>> absentDirectories() {
+        var cause = missing.isEmpty() ? Optional.<String>empty() : Optional.of(absence());
+        var states = new TreeMap<Path, Optional<String>>();
+        absent.giveUpCommands().keySet().forEach(path -> states.put(path, cause));
+        return states;
+    }
+
+    private String absence() {
+        return "it is empty or not in data.dirs, and may have held " + some(missing);
+    }
+
     /// Describes each directory that keeps replicas offline: its path, a colon, the cause, [#REMEDY] and the remedy.
     public synchronized List<String> problems() {
         var problems = new ArrayList<String>();
         if (!missing.isEmpty()) {
             absent.giveUpCommands()
-                    .forEach((path, command) -> problems.add(path
-                            + ": it is empty or not in data.dirs, and may have held " + some(missing) + REMEDY
+                    .forEach((path, command) -> problems.add(path + ": " + absence() + REMEDY
                             + "Put it back, or give its records up with `" + command + "`. Then restart the broker."));
         }
         var byFolder = new TreeMap<Path, List<String>>();

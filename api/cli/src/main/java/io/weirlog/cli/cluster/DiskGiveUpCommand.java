@@ -30,7 +30,8 @@ final class DiskGiveUpCommand extends OutputCommand {
         KnownDirectories.giveUp(home, lost).forEach(id -> ids.add(id.toString()));
         if (ids.isEmpty()) {
             throw new CommandFailed("no node in " + home + " has lost " + lost
-                    + ": the directory is still there, is given up already, or was never this node's");
+                    + ": the directory is still there, is given up already, or was never this node's."
+                    + " Unmount or rename a broken directory first");
         }
         var json = new JsonObject();
         json.add("directory_ids", ids);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -23,6 +24,9 @@ public final class BrokerMeters implements AutoCloseable {
         this.meters = new MeterSet(registry);
         this.partitions = partitions;
         partitions.disks().dataDirectories().keySet().forEach(this::directory);
+        var all = new HashSet<>(partitions.disks().dataDirectories().keySet());
+        all.addAll(partitions.disks().absentDirectories().keySet());
+        all.forEach(this::offline);
         gauge(
                 "weirlog.partitions",
                 "Partitions that the broker holds",
@@ -43,16 +47,20 @@ public final class BrokerMeters implements AutoCloseable {
         return held.hosted().views().stream().filter(wanted::isInstance).count();
     }
 
-    private void directory(Path folder) {
+    private void offline(Path folder) {
         meters.gauge(
                 "weirlog.data.directory.offline",
-                "1 if the data directory has failed and its partitions are offline",
+                "1 if the data directory has failed or is missing, and its partitions are offline",
                 () -> {
                     var problem = partitions.disks().dataDirectories().getOrDefault(folder, Optional.empty());
-                    return problem.isPresent() ? 1 : 0;
+                    var absence = partitions.disks().absentDirectories().getOrDefault(folder, Optional.empty());
+                    return problem.isPresent() || absence.isPresent() ? 1 : 0;
                 },
                 "directory",
                 folder.toString());
+    }
+
+    private void directory(Path folder) {
         disk("usable", "Usable space on the data directory's file system", folder, FileStore::getUsableSpace);
         meters.gauge(
                 "weirlog.data.directory.stray.bytes",

@@ -39,6 +39,20 @@ record LocalDirectories(ReplicaManager partitions) {
                 .forEach(directory::addMoves);
     }
 
+    /// Describes the directories that are no longer in `data.dirs`, while replicas wait for them.
+    List<DataDirectory> leftOut() {
+        var configured = partitions.disks().dataDirectories().keySet().stream()
+                .map(folder -> folder.toAbsolutePath().normalize())
+                .toList();
+        return partitions.disks().absentDirectories().entrySet().stream()
+                .filter(absent -> absent.getValue().isPresent() && !configured.contains(absent.getKey()))
+                .map(absent -> DataDirectory.newBuilder()
+                        .setPath(absent.getKey().toString())
+                        .setFailure(absent.getValue().orElseThrow())
+                        .build())
+                .toList();
+    }
+
     private static DirectoryMove message(MoveStatus move) {
         return DirectoryMove.newBuilder()
                 .setTopic(move.replica().topic())

@@ -122,6 +122,7 @@ public final class LocalObservations {
                     .ifPresent(millis -> directory.setScrubTime(Timestamps.fromMillis(millis)));
             response.addDirectories(directory);
         });
+        response.addAllDirectories(directories().leftOut());
     }
 
     private static void room(Map<Path, DiskReserve.Room> rooms, Path folder, DataDirectory.Builder directory) {
