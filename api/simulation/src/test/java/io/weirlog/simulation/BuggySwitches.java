@@ -58,7 +58,8 @@ final class BuggySwitches extends SimSwitches {
                 after.partitionEpoch(),
                 after.eligibleLeaderReplicas(),
                 after.reassignment(),
-                after.cleanSince());
+                after.cleanSince(),
+                after.lostPower());
         return new MetadataEvent.PartitionChanged(id, name, image, Optional.empty());
     }
 

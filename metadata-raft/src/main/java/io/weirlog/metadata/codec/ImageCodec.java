@@ -113,6 +113,7 @@ final class ImageCodec {
                 .addAllInSyncReplicas(Fields.numbers(partition.inSyncReplicas()))
                 .setLeaderEpoch(partition.leaderEpoch().value())
                 .setPartitionEpoch(partition.partitionEpoch())
+                .addAllLostPower(Fields.numbers(partition.lostPower()))
                 .addAllEligibleLeaderReplicas(Fields.numbers(partition.eligibleLeaderReplicas()));
         partition.leader().ifPresent(leader -> record.setLeader(leader.value()));
         partition.cleanSince().ifPresent(epoch -> record.setCleanSinceEpoch(epoch.value()));
@@ -141,7 +142,8 @@ final class ImageCodec {
                     record.hasReassignment() ? Optional.of(image(record.getReassignment())) : Optional.empty(),
                     record.hasCleanSinceEpoch()
                             ? Optional.of(new LeaderEpoch(record.getCleanSinceEpoch()))
-                            : Optional.empty());
+                            : Optional.empty(),
+                    Fields.brokers(record.getLostPowerList()));
         } catch (InvariantViolation e) {
             throw new MalformedRecordException("an inconsistent partition", e);
         }

@@ -93,6 +93,10 @@ public final class LogElections {
     /// Begins the next round, if one is due.
     public Optional<Survey> nextSurvey(MetadataImage image, long nowMillis) {
         endHolds(image, nowMillis);
+        // The partitions of an expired hold would delay all other elections, by a timeout for each round.
+        while (!queue.isEmpty() && !leaderless.containsKey(queue.element()) && !isAwaited(queue.element())) {
+            queue.remove();
+        }
         if (queue.isEmpty()) {
             sweep(image, nowMillis);
         }
@@ -163,7 +167,7 @@ public final class LogElections {
     private boolean isBackFromPowerFailure(MetadataImage image, TopicPartition id) {
         var partition = image.partition(id).orElseThrow();
         return partition.replicas().stream().allMatch(replica -> LogChoice.isLive(image, replica))
-                && returns.lostOnlyPower(image, id, partition);
+                && (!partition.lostPower().isEmpty() || returns.lostOnlyPower(image, id, partition));
     }
 
     /// A replica that is still being added does not suffice: it may have no record at all.

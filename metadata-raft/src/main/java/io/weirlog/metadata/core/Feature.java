@@ -91,7 +91,7 @@ public enum Feature {
     DELETED_TOPICS_ARE_REMEMBERED(
             3, "A broker that was away when a topic was deleted deletes the topic's logs when it returns."),
     /// The machine leaves the unclean elections that a topic allows to the active controller, which sees the logs. An
-    /// election can name the partition epoch for which they were compared.
+    /// election can name the partition epoch for which they were compared. Partitions record power failures.
     ELECTIONS_COMPARE_LOGS(
             4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one.");
 

@@ -117,7 +117,9 @@ final class PartitionChange {
         boolean elected = !after.leader().equals(before.leader())
                 || before.leader().filter(losses.renewed()::contains).isPresent()
                 || (letGo && after.leader().isPresent());
+        var lostPower = lostPower(before, reached, after);
         if (!elected
+                && lostPower.equals(before.lostPower())
                 && reached.equals(Layout.of(before))
                 && after.inSync().equals(before.inSyncReplicas())
                 && after.eligible().equals(before.eligibleLeaderReplicas())) {
@@ -133,11 +135,28 @@ final class PartitionChange {
                 Math.incrementExact(before.partitionEpoch()),
                 after.eligible(),
                 reached.reassignment(),
-                cleanSince(before, clean, elected));
+                cleanSince(before, clean, elected),
+                lostPower);
         var election = elected
                 ? Optional.of(new Election(letGo ? ElectionReason.REASSIGNED : reason, clean))
                 : Optional.<Election>empty();
         return Optional.of(new MetadataEvent.PartitionChanged(topic.id(), topic.name(), image, election));
+    }
+
+    /// Every later controller needs these to tell a power failure from lost disks.
+    private List<BrokerId> lostPower(PartitionImage before, Layout layout, Result after) {
+        if (after.leader().isPresent() || !state.has(Feature.ELECTIONS_COMPARE_LOGS)) {
+            return List.of();
+        }
+        var complete = complete(before, layout);
+        return filter(layout, replica -> {
+            boolean wasComplete = before.inSyncReplicas().contains(replica)
+                    || before.eligibleLeaderReplicas().contains(replica);
+            return (wasComplete || before.lostPower().contains(replica))
+                    && !complete.contains(replica)
+                    && !losses.incomplete().contains(replica)
+                    && !losses.logless().contains(replica);
+        });
     }
 
     /// An only replica is elected whatever it has lost, and a replica that is being added may have more.

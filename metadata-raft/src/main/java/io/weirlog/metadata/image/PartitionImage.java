@@ -22,6 +22,8 @@ import java.util.Optional;
 /// @param reassignment the move to other replicas that is under way
 /// @param cleanSince no election after the beginning of this leader epoch may have lost committed records (R12). Empty
 ///     until the partition first changes at a feature level that records it
+/// @param lostPower were complete when the partition lost its leader, and have since lost only unsynced records. Empty
+///     while there is a leader, and below feature level 4
 public record PartitionImage(
         int partition,
         List<BrokerId> replicas,
@@ -31,11 +33,13 @@ public record PartitionImage(
         long partitionEpoch,
         List<BrokerId> eligibleLeaderReplicas,
         Optional<Reassignment> reassignment,
-        Optional<LeaderEpoch> cleanSince) {
+        Optional<LeaderEpoch> cleanSince,
+        List<BrokerId> lostPower) {
     public PartitionImage {
         replicas = List.copyOf(replicas);
         inSyncReplicas = List.copyOf(inSyncReplicas);
         eligibleLeaderReplicas = List.copyOf(eligibleLeaderReplicas);
+        lostPower = List.copyOf(lostPower);
         Invariant.check(partition >= 0, "negative partition %s", partition);
         Invariant.check(!replicas.isEmpty() && distinct(replicas), "replicas %s", replicas);
         Invariant.check(
@@ -81,7 +85,8 @@ public record PartitionImage(
                 partitionEpoch,
                 List.of(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /// The replicas that a reassignment is about to add.

@@ -55,7 +55,8 @@ class EventCodecTest {
             9,
             List.of(new BrokerId(3)),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 
     private static List<MetadataEvent> examples() {
         var examples = new ArrayList<MetadataEvent>(List.of(

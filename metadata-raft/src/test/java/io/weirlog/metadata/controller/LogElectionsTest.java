@@ -10,6 +10,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
@@ -33,7 +34,7 @@ class LogElectionsTest {
     private static final BrokerId ONE = new BrokerId(1);
     private static final BrokerId TWO = new BrokerId(2);
 
-    private final LogElections elections = new LogElections(WAIT_MILLIS);
+    private LogElections elections = new LogElections(WAIT_MILLIS);
     private final Map<BrokerId, Map<TopicPartition, LogEnd>> reports = new HashMap<>();
     private MetadataState state = MetadataState.EMPTY;
     private long nowMillis;
@@ -50,6 +51,22 @@ class LogElectionsTest {
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
         report(TWO, 60, 60);
         assertEquals(Optional.of(TWO), leaderAfter(500));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anotherControllerFinishesTheRecoveryUnlessTheDisksAreLost(boolean areLost) throws Exception {
+        failAll(4, Map.of("durability", "page-cache"));
+        returns(ONE, 30);
+        returns(TWO, 60);
+        if (areLost) {
+            register(ONE, new UUID(9, 1), 1, Optional.empty());
+            register(TWO, new UUID(9, 2), 1, Optional.empty());
+        }
+        elections = new LogElections(WAIT_MILLIS);
+        state = SnapshotCodec.decode(SnapshotCodec.encode(state));
+        assertEquals(areLost ? Optional.empty() : Optional.of(TWO), leaderAfter(WAIT_MILLIS));
+        assertEquals(List.of(), partition().lostPower());
     }
 
     @Test

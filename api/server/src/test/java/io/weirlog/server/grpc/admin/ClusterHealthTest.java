@@ -168,7 +168,8 @@ class ClusterHealthTest {
                 0,
                 List.of(),
                 Optional.of(move),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
         follow(new MetadataEvent.TopicCreated(new TopicImage("t", TOPIC, List.of(nobody), Map.of())));
         var id = new TopicPartition(TOPIC, 0);
         var answers = new BrokerReports.Answers(List.of(report(ONE, id, 70), report(TWO, id, 0)), List.of());
