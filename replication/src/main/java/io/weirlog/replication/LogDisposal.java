@@ -8,6 +8,7 @@ import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DiskThreads;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionHost;
@@ -26,6 +27,7 @@ final class LogDisposal {
     private final Storage storage;
     private final DataDirectories directories;
     private final KnownWatermarks watermarks;
+    private final KeptTails tails;
     private final LogDirectoryQueue turns;
     private final DiskThreads threads;
     private final LogCleaner cleaner;
@@ -36,6 +38,7 @@ final class LogDisposal {
         this.storage = disks.logStorage;
         this.directories = disks.directories;
         this.watermarks = disks.watermarks;
+        this.tails = disks.tails;
         this.turns = turns;
         this.threads = threads;
         this.cleaner = cleaner;
@@ -47,7 +50,7 @@ final class LogDisposal {
             close(log);
             turns.leave(host);
         } else {
-            dispose(host, log, host.logIsKept() ? this::setAsideLog : this::deleteLog);
+            dispose(host, log, this::deleteUnlessKept);
         }
     }
 
@@ -66,6 +69,7 @@ final class LogDisposal {
 
     /// Goes by the topic id in each directory: another topic may have its name by now (M4).
     void deleteLeftOver(Set<TopicId> deleted) {
+        deleteTails(deleted);
         for (var directory : directories.partitions()) {
             try {
                 if (PartitionIdentity.topicIdIn(storage, directory)
@@ -80,6 +84,16 @@ final class LogDisposal {
         }
     }
 
+    /// Deletes the records that were cut from these topics. A copy that no scan has found yet goes at the next start.
+    void deleteTails(Set<TopicId> deleted) {
+        for (var root : directories.online()) {
+            var copies = tails.of(root, deleted);
+            if (!copies.isEmpty()) {
+                deleteLater(root.resolve(KeptTails.FOLDER), () -> copies.forEach(tails::delete));
+            }
+        }
+    }
+
     private void deleteClosed(Path directory) throws IOException {
         var aside = DeletedDirectory.of(directory);
         storage.rename(directory, aside);
@@ -89,8 +103,12 @@ final class LogDisposal {
     }
 
     private void finishDeletionLater(Path directory) {
+        deleteLater(directory, () -> finishDeletion(directory));
+    }
+
+    private void deleteLater(Path directory, Runnable deletion) {
         try {
-            threads.find(directory).ifPresent(pool -> pool.execute(() -> finishDeletion(directory)));
+            threads.find(directory).ifPresent(pool -> pool.execute(deletion));
         } catch (RejectedExecutionException e) {
             LOG.debug("{} is deleted at the next start", directory);
         }
@@ -111,10 +129,18 @@ final class LogDisposal {
         release(host, this::setAsideLog);
     }
 
-    /// Ends the partition's service and deletes its log.
+    /// Ends the partition's service and deletes its log, unless the host keeps it.
     void delete(PartitionHost host) {
         turns.finishWith(host, () -> deleteRemainsLater(host));
-        release(host, this::deleteLog);
+        release(host, this::deleteUnlessKept);
+    }
+
+    private void deleteUnlessKept(PartitionHost host, PartitionLog log) {
+        if (host.logIsKept()) {
+            setAsideLog(host, log);
+        } else {
+            deleteLog(host, log);
+        }
     }
 
     /// A replica that waits for room or for a repair has a directory, but no open log that could delete it.
@@ -136,11 +162,11 @@ final class LogDisposal {
             if (!storage.exists(directory)) {
                 return;
             }
-            if (isOfTopic(directory, host.assignment().id().topicId())) {
+            if (!host.logIsKept() && isOfTopic(directory, host.assignment().id().topicId())) {
                 deleteClosed(directory);
             } else {
                 LOG.warn(
-                        "{} may belong to another topic; it is kept as {}",
+                        "{} may hold records that exist nowhere else; it is kept as {}",
                         directory,
                         directories.quarantine(directory));
                 directories.left(directory);

@@ -1,5 +1,6 @@
 package io.weirlog.replication;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.core.StreamSession;
@@ -10,6 +11,7 @@ import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionHost;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -102,11 +104,18 @@ public final class ReplicaAssignments {
     /// Stops hosting a deleted topic's partitions and deletes their logs.
     public void deleteTopic(TopicId topicId) {
         releaseTopic(topicId, disposal::delete);
+        disposal.deleteTails(Set.of(topicId));
     }
 
-    /// Stops hosting a partition that belongs to other brokers now, and deletes its log.
-    public void delete(TopicPartition id) {
-        release(id, disposal::delete);
+    /// Stops hosting a partition that belongs to other brokers now, and deletes its log. The log is put aside instead
+    /// if it may hold records that an unclean election gave up.
+    ///
+    /// @param cleanSince see [PartitionAssignment.Elections], as of the removal
+    public void delete(TopicPartition id, Optional<LeaderEpoch> cleanSince) {
+        release(id, host -> {
+            host.shard().executeIfAlive(() -> host.keepLogIfOverruled(cleanSince));
+            disposal.delete(host);
+        });
     }
 
     private void releaseTopic(TopicId topicId, Consumer<PartitionHost> disposal) {

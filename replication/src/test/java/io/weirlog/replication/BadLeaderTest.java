@@ -176,7 +176,7 @@ class BadLeaderTest {
             var former = accept(open, 0);
             send(former, batch(0, EPOCH.value()));
             awaitAck(1);
-            partitions().assignments().delete(ID);
+            partitions().assignments().delete(ID, Optional.empty());
             said.clear();
             follow();
             open = nextOpen();

@@ -71,6 +71,9 @@ class CutRecordsTest extends ThreeBrokers {
         var files = LogFiles.find(directory).getFirst();
         assertEquals(-1, Arrays.mismatch(tail, Files.readAllBytes(files.segmentFile(2, LogFiles.LOG))));
         assertEquals(List.of(), LogVerifier.verify(files, false, _ -> {}));
+
+        broker(ONE).assignments().deleteTopic(ID.topicId());
+        await(() -> !Files.exists(directory.getParent()));
     }
 
     @Test

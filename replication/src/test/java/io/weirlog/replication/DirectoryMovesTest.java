@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,7 +134,7 @@ class DirectoryMovesTest extends ThreeBrokers {
     @Test
     void aReplicaThatIsDeletedWhileItsLogIsClosedLeavesNothing() throws Exception {
         holdTheEndOfTheCopy();
-        broker(ONE).assignments().delete(ID);
+        broker(ONE).assignments().delete(ID, Optional.empty());
         disk.letGo();
 
         await(() -> !hasLogIn(second(ONE)) && !hasLogIn(folder.resolve("1")));

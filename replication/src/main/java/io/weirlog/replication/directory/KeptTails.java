@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps copies of the records that replicas had to cut although they may have been acknowledged (R13). Only an
-/// operator deletes them.
+/// operator deletes them, by hand or with their topic.
 ///
 /// ```
 /// cut.stray/<risk>_<topic id>_<last epoch>_<first offset>_<end offset>/orders-3/
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// Every version leaves a `*.stray` directory alone. The name identifies the records, so a repeated cut makes no second
 /// copy. An unfinished copy has the name of a deleted log, which the next start removes.
 public final class KeptTails {
-    static final String FOLDER = "cut.stray";
+    public static final String FOLDER = "cut.stray";
 
     private static final Logger LOG = LoggerFactory.getLogger(KeptTails.class);
     private static final Pattern NAME = Pattern.compile(
@@ -85,6 +86,26 @@ public final class KeptTails {
             }
             throw e;
         }
+    }
+
+    /// Deletes a copy, and waits for the disk. What a failure leaves is found by the next scan.
+    public void delete(Tail tail) {
+        try {
+            DeletedDirectory.delete(storage, tail.directory());
+            var parent = StorageFailures.folderOf(tail.directory());
+            if (storage.list(parent).isEmpty()) {
+                storage.delete(parent);
+            }
+        } catch (IOException e) {
+            LOG.warn("{} could not be deleted with its topic", tail.directory(), e);
+        }
+    }
+
+    /// The copies of these topics in a data directory, as of its last scan.
+    public List<Tail> of(Path root, Set<TopicId> topics) {
+        return found.getOrDefault(root, List.of()).stream()
+                .filter(tail -> topics.contains(tail.topicId()))
+                .toList();
     }
 
     /// Lists the copies of a data directory for [#all]. It waits for the disk.

@@ -8,6 +8,7 @@ import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.FollowerMessage;
+import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.link.FollowerStream;
 import java.io.IOException;
@@ -51,7 +52,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     /// The newest assignment, which the owner may not have taken yet.
     private volatile PartitionAssignment handed;
 
-    private boolean logIsKept;
+    private volatile boolean logIsKept;
     /// Ticks before then are left out, unless it is woken.
     private long restsUntilMillis = NONE;
     /// The time of the last tick that was left out, which the role has not been told yet.
@@ -299,6 +300,12 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
 
     public void keepLog() {
         logIsKept = true;
+    }
+
+    /// Keeps the log of a removed replica if it may hold records that an unclean election gave up (R13).
+    public void keepLogIfOverruled(Optional<LeaderEpoch> cleanSince) {
+        logIsKept |=
+                RiskyCut.isRemovalRisky(handed, services.self(), log.current().map(LogOutline::of), cleanSince);
     }
 
     /// Ends the partition's service and gives its log away, to be closed or deleted off the owner thread.

@@ -54,6 +54,31 @@ record RiskyCut(Offset from, Risk risk) {
                 : Optional.empty();
     }
 
+    /// Whether a replica that is removed may still hold records that an unclean election gave up.
+    ///
+    /// @param last the last assignment that listed the replica
+    /// @param log empty if it is not open
+    /// @param cleanSince as the metadata have it after the removal
+    static boolean isRemovalRisky(
+            PartitionAssignment last, BrokerId self, Optional<LogOutline> log, Optional<LeaderEpoch> cleanSince) {
+        if (log.filter(open -> !open.start().isBefore(open.end())).isPresent()) {
+            return false;
+        }
+        // The end of an only replica's move is recorded like an unclean election.
+        var isSingle = last.metadata().replicas().size() - last.adding().size() == 1;
+        var seen = isSingle && last.leader().isPresent() ? last.leaderEpoch().next() : last.leaderEpoch();
+        if (cleanSince.filter(epoch -> epoch.value() > seen.value()).isPresent()) {
+            return true;
+        }
+        if (last.isComplete(self) || last.isOnlyAdded(self)) {
+            return false;
+        }
+        return last.elections()
+                .cleanSince()
+                .map(epoch -> log.map(open -> endsBefore(open, epoch.value())).orElse(epoch.value() > 0))
+                .orElse(last.elections().unclean());
+    }
+
     /// Whether all records are of earlier epochs.
     private static boolean endsBefore(LogOutline log, int epoch) {
         return epoch > 0

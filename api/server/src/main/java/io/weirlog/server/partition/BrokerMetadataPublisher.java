@@ -132,11 +132,9 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         setAside(topic);
                     }
                 });
-        hosted.stream()
-                .filter(id -> image.partition(id)
-                        .filter(partition -> !partition.replicas().contains(self))
-                        .isPresent())
-                .forEach(partitions.assignments()::delete);
+        hosted.forEach(id -> image.partition(id)
+                .filter(partition -> !partition.replicas().contains(self))
+                .ifPresent(partition -> partitions.assignments().delete(id, partition.cleanSince())));
     }
 
     private void applied(long index) {
@@ -171,7 +169,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         if (partition.replicas().contains(self)) {
             partitions.assignments().assign(assignment(image, topic, partition));
         } else {
-            partitions.assignments().delete(new TopicPartition(topic.id(), number));
+            partitions.assignments().delete(new TopicPartition(topic.id(), number), partition.cleanSince());
         }
     }
 
