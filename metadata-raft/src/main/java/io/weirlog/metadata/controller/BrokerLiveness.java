@@ -43,7 +43,7 @@ import java.util.UUID;
 /// to have led for a moment, alone, though none of them was there any more; and only the last one could lead again.
 ///
 /// Nothing is decided here for good: a proposal is guarded by the broker's epoch, and counts once it is in the log.
-/// Each broker has at most one proposal under way.
+/// Each broker has at most one proposal under way, besides the fences that it shares with others.
 public final class BrokerLiveness {
     /// @param eagerMillis between heartbeats of a broker that waits for something
     public record Times(long sessionMillis, long brokenStreamGraceMillis, long eagerMillis) {
@@ -135,7 +135,7 @@ public final class BrokerLiveness {
         /// Where the broker must have come to before it is put into service.
         long caughtUpIndex;
         Wish wish = Wish.SERVE;
-        boolean proposing;
+        int openProposals;
         /// It has not spoken to this controller yet.
         boolean awaited;
 
@@ -334,8 +334,8 @@ public final class BrokerLiveness {
 
     private void ended(BrokerId broker) {
         var session = sessions.get(broker);
-        if (session != null) {
-            session.proposing = false;
+        if (session != null && session.openProposals > 0) {
+            session.openProposals--;
         }
     }
 
@@ -390,7 +390,8 @@ public final class BrokerLiveness {
     }
 
     /// With the first one whose time is over go all that have been silent for about as long: whatever ended them
-    /// may have ended them together.
+    /// may have ended them together. A broker with an unanswered proposal causes no fence, but is part of one: it
+    /// would otherwise stay in service alone.
     private void fenceTogether(MetadataImage image, long nowMillis, List<Effect> effects) {
         var gone = new ArrayList<BrokerLife>();
         boolean due = false;
@@ -399,13 +400,13 @@ public final class BrokerLiveness {
             boolean serves = image.broker(entry.getKey())
                     .filter(broker -> !broker.fenced() && broker.epoch().equals(session.epoch))
                     .isPresent();
-            if (serves && !session.proposing && isSilent(session, nowMillis)) {
+            if (serves && isSilent(session, nowMillis)) {
                 gone.add(new BrokerLife(entry.getKey(), session.epoch));
-                due |= !isHeardOf(session, nowMillis);
+                due |= session.openProposals == 0 && !isHeardOf(session, nowMillis);
             }
         }
         if (due) {
-            gone.forEach(life -> Objects.requireNonNull(sessions.get(life.id())).proposing = true);
+            gone.forEach(life -> Objects.requireNonNull(sessions.get(life.id())).openProposals++);
             effects.add(new Effect.FenceTogether(gone));
         }
     }
@@ -436,13 +437,13 @@ public final class BrokerLiveness {
         }
         boolean fenced = registered.get().fenced();
         boolean heardOf = isHeardOf(session, nowMillis);
-        if (fenced && !heardOf && !session.proposing) {
+        if (fenced && !heardOf && session.openProposals == 0) {
             forget(id, session);
             return;
         }
         var step = heardOf ? wanted(registered.get(), session, speaks) : fenceUnless(fenced);
-        if (step.isPresent() && !session.proposing) {
-            session.proposing = true;
+        if (step.isPresent() && session.openProposals == 0) {
+            session.openProposals++;
             effects.add(new Effect.Propose(id, session.epoch, step.get()));
         }
     }

@@ -163,6 +163,33 @@ class BrokerLivenessTest {
                 together.getLast());
     }
 
+    /// Left out, the dead broker would become the only in-sync replica of the other one's partitions.
+    @Test
+    void anUnansweredProposalKeepsNoBrokerOutOfAJointFence() {
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+        step(new Event.Activated(0));
+        register(1, new UUID(0, 1));
+        beat(1, 0, 1, Wish.SERVE);
+        apply(command(proposals.removeFirst()));
+        inService(2, 2, 0);
+        step(new Event.StreamBroken(1, 100));
+        step(new Event.StreamBroken(2, 100));
+        step(new Event.Tick(400));
+        var lives = List.of(
+                new MetadataCommand.BrokerLife(ONE, broker(1).epoch()),
+                new MetadataCommand.BrokerLife(new BrokerId(2), broker(2).epoch()));
+        assertEquals(List.of(lives), together);
+
+        step(new Event.ProposalEnded(ONE));
+        step(new Event.Tick(450));
+        assertEquals(List.of(lives), together, "the fence is still under way");
+
+        lives.forEach(life -> step(new Event.ProposalEnded(life.id())));
+        step(new Event.Tick(500));
+        assertEquals(List.of(lives, lives), together, "a lost fence is repeated");
+        assertEquals(List.of(), proposals);
+    }
+
     /// It gives all that it has heard of a new session then, and so those that died silently just before.
     @Test
     void aControllerThatStoodStillTakesNobodyIntoServiceWhoDoesNotSpeak() {
