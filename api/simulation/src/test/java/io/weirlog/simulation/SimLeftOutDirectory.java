@@ -136,18 +136,16 @@ final class SimLeftOutDirectory implements Activity {
 
     /// Whether the broker has a log in both directories.
     boolean afflicts(SimNode node) {
-        return mistake != null
-                && mistake.node() == node
-                && doubled(node).findAny().isPresent();
+        return mistake != null && mistake.node() == node && replicasOn(node).anyMatch(SimLeftOutDirectory::isDoubled);
     }
 
-    private Stream<SimReplica> doubled(SimNode node) {
-        return replicasOn(node)
-                .filter(replica ->
-                        node.folders().stream().allMatch(folder -> node.disk().exists(folder.resolve(replica.name()))));
+    private static boolean isDoubled(SimReplica replica) {
+        var node = replica.node();
+        return node.folders().stream().allMatch(folder -> node.disk().exists(folder.resolve(replica.name())));
     }
 
-    /// The operator chooses only where no other replica can lead.
+    /// The operator chooses only where no other replica can lead. That includes a restored topic, which is read to
+    /// its end before it is deleted.
     private void chooseCopies(Mistake made) {
         cluster.world.after(1_000_000, () -> chooseCopies(made));
         var node = made.node();
@@ -155,8 +153,11 @@ final class SimLeftOutDirectory implements Activity {
             return;
         }
         try {
-            for (var replica : doubled(node).toList()) {
-                if (replica.others().stream().noneMatch(SimReplica::isComplete)) {
+            for (var replica : SimReplica.of(
+                    cluster, MetadataImage.of(cluster.metadata.latest()).topics())) {
+                if (replica.node() == node
+                        && isDoubled(replica)
+                        && replica.others().stream().noneMatch(SimReplica::isComplete)) {
                     cluster.world.count("copy of a log chosen by its operator");
                     node.kill();
                     node.disk()

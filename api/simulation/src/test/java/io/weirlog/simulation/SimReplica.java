@@ -24,8 +24,12 @@ record SimReplica(ClusterSim cluster, SimNode node, TopicPartition id, String na
 
     /// The replicas of lasting topics that the latest metadata assign.
     static List<SimReplica> all(ClusterSim cluster) {
+        return of(cluster, lastingTopics(cluster));
+    }
+
+    static List<SimReplica> of(ClusterSim cluster, Iterable<TopicImage> topics) {
         var replicas = new ArrayList<SimReplica>();
-        for (var topic : lastingTopics(cluster)) {
+        for (var topic : topics) {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
                 for (var broker : partition.replicas()) {
