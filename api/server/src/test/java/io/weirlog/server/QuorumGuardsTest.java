@@ -99,10 +99,7 @@ class QuorumGuardsTest {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);
             cluster.stop(3);
-            var _ = cluster.node(1)
-                    .quorum()
-                    .removeController(
-                            RemoveControllerRequest.newBuilder().setNodeId(3).build());
+            remove(cluster.node(1), 3);
             var start = CompletableFuture.supplyAsync(() -> assertThrows(
                     NodeStartException.class,
                     () -> Node.start(cluster.config(3)).close()));
@@ -175,6 +172,8 @@ class QuorumGuardsTest {
     void aControllerThatStopsWaitsUntilTheOthersAreAMajority() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)
                 .with(ConfigKeys.ROLES, "controller")
+                // A controller does not wait during an election, so a pause of this process must not cause one.
+                .with(ConfigKeys.CONTROLLER_ELECTION_TIMEOUT_MS, "2000")
                 .with(ConfigKeys.SHUTDOWN_GRACE, "8s")) {
             cluster.start(1, 2, 3);
             cluster.node(3).node.close();
