@@ -143,9 +143,7 @@ class DamageAfterCrashTest {
             }
         }
         cluster.awaitHealthy();
-        for (var node : NODES) {
-            cluster.servers.run(node).kill();
-        }
+        cluster.crash();
     }
 
     private boolean hasSaved(int node, String topicId, long[] ends, int beyond) throws IOException {

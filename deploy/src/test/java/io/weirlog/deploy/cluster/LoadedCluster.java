@@ -51,6 +51,7 @@ final class LoadedCluster implements AutoCloseable {
     private final List<SmallDisk> disks = new ArrayList<>();
     private final LockstepLoad load;
     private int groups;
+    private boolean hasCrashed;
 
     /// @param settings more settings of each node, `key=value`
     LoadedCluster(Path folder, String... settings) {
@@ -132,7 +133,18 @@ final class LoadedCluster implements AutoCloseable {
     void awaitHealthy() {
         eventually(
                 client.admin()::checkHealth,
-                problems -> problems.stream().allMatch(problem -> problem.kind().endsWith("FLAPPING_REPLICAS")));
+                problems -> problems.stream()
+                        .allMatch(problem -> problem.kind().endsWith("FLAPPING_REPLICAS")
+                                || (hasCrashed && problem.kind().equals("CUT_RECORDS"))));
+    }
+
+    /// Kills all nodes. One that returns late cannot know whether its last records were acknowledged, so health may
+    /// report copies of them from now on. The reads still demand every acknowledged record from the partitions.
+    void crash() throws InterruptedException {
+        hasCrashed = true;
+        for (var node : NODES) {
+            servers.run(node).kill();
+        }
     }
 
     /// Repeats a call until its result is as wanted.
