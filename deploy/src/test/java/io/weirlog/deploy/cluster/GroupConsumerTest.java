@@ -71,13 +71,17 @@ class GroupConsumerTest {
         try (var servers = new ServerProcesses(
                 folder, NODES, id -> "127.71." + net + "." + id, id -> List.of(), List.of("http.port=off"))) {
             servers.startAll();
+            // The first call loads the client's classes, which can take longer than the short timeout below.
+            try (var client =
+                    WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+                client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, NODES, Map.of("min.insync.replicas", "2")));
+            }
             try (var client = WeirlogClient.builder()
                             .bootstrap(servers.addresses())
                             .requestTimeout(Duration.ofSeconds(3))
                             .build();
                     var consumer = Run.of(new ProcessBuilder(
                             "/usr/bin/python3", consumerFile.toString(), "-v", servers.address(1), GROUP, TOPIC))) {
-                client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, NODES, Map.of("min.insync.replicas", "2")));
                 killInTurn(new Scene(servers, client, consumer, new ConcurrentSkipListSet<>()));
             }
         }
