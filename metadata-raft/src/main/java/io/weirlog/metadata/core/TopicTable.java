@@ -18,16 +18,24 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
 /// All topics, to be found by id, by name, and by what metrics make of the name. Immutable.
 public final class TopicTable {
     static final TopicTable EMPTY = new TopicTable(
-            HashTreePMap.empty(), TreePMap.empty(), HashTreePMap.empty(), BrokerLoads.EMPTY, 0, TreePVector.empty());
+            HashTreePMap.empty(),
+            TreePMap.empty(),
+            HashTreePMap.empty(),
+            BrokerLoads.EMPTY,
+            0,
+            TreePVector.empty(),
+            TreePSet.empty());
 
     private final HashPMap<TopicId, TopicImage> topics;
     private final TreePMap<String, TopicId> ids;
@@ -35,6 +43,7 @@ public final class TopicTable {
     private final BrokerLoads loads;
     private final int partitionCount;
     private final TreePVector<TopicId> deleted;
+    private final TreePSet<TopicPartition> leaderless;
 
     private TopicTable(
             HashPMap<TopicId, TopicImage> topics,
@@ -42,13 +51,15 @@ public final class TopicTable {
             HashPMap<String, String> namesByCollisionKey,
             BrokerLoads loads,
             int partitionCount,
-            TreePVector<TopicId> deleted) {
+            TreePVector<TopicId> deleted,
+            TreePSet<TopicPartition> leaderless) {
         this.topics = topics;
         this.ids = ids;
         this.namesByCollisionKey = namesByCollisionKey;
         this.loads = loads;
         this.partitionCount = partitionCount;
         this.deleted = deleted;
+        this.leaderless = leaderless;
     }
 
     public Optional<TopicImage> byId(TopicId id) {
@@ -74,6 +85,18 @@ public final class TopicTable {
 
     public int partitionCount() {
         return partitionCount;
+    }
+
+    /// Returns the partitions without a leader, in order and without visiting the others.
+    public Set<TopicPartition> leaderless() {
+        return leaderless;
+    }
+
+    private static List<TopicPartition> withoutLeader(TopicId id, List<PartitionImage> partitions) {
+        return partitions.stream()
+                .filter(partition -> partition.leader().isEmpty())
+                .map(partition -> new TopicPartition(id, partition.partition()))
+                .toList();
     }
 
     BrokerLoad load(BrokerId broker) {
@@ -117,7 +140,8 @@ public final class TopicTable {
                 namesByCollisionKey.plus(TopicNames.collisionKey(topic.name()), topic.name()),
                 loads.plus(topic.partitions()),
                 partitionCount + topic.partitions().size(),
-                deleted);
+                deleted,
+                leaderless.plusAll(withoutLeader(topic.id(), topic.partitions())));
     }
 
     TopicTable minus(TopicId id) {
@@ -128,7 +152,8 @@ public final class TopicTable {
                 namesByCollisionKey.minus(TopicNames.collisionKey(topic.name())),
                 loads.minus(topic.partitions()),
                 partitionCount - topic.partitions().size(),
-                deleted);
+                deleted,
+                leaderless.minusAll(withoutLeader(id, topic.partitions())));
     }
 
     /// The ids of the topics that were deleted last, oldest first: at most [MetadataLimits#DELETED_TOPICS_MAX].
@@ -141,7 +166,7 @@ public final class TopicTable {
         while (kept.size() > MetadataLimits.DELETED_TOPICS_MAX) {
             kept = kept.minus(0);
         }
-        return new TopicTable(topics, ids, namesByCollisionKey, loads, partitionCount, kept);
+        return new TopicTable(topics, ids, namesByCollisionKey, loads, partitionCount, kept, leaderless);
     }
 
     TopicTable with(TopicId id, PartitionImage changed) {
@@ -161,7 +186,12 @@ public final class TopicTable {
                 changed.leaderEpoch(),
                 before.leader(),
                 before.leaderEpoch());
-        return with(topic.with(changed), moved(before, changed), partitionCount);
+        var key = new TopicPartition(id, changed.partition());
+        return with(
+                topic.with(changed),
+                moved(before, changed),
+                partitionCount,
+                changed.leader().isEmpty() ? leaderless.plus(key) : leaderless.minus(key));
     }
 
     private BrokerLoads moved(PartitionImage before, PartitionImage after) {
@@ -179,7 +209,11 @@ public final class TopicTable {
                     added.get(i).partition(),
                     topic.name());
         }
-        return with(topic.plus(added), loads.plus(added), partitionCount + added.size());
+        return with(
+                topic.plus(added),
+                loads.plus(added),
+                partitionCount + added.size(),
+                leaderless.plusAll(withoutLeader(id, added)));
     }
 
     TopicTable configured(TopicId id, Map<String, String> configs) {
@@ -187,16 +221,22 @@ public final class TopicTable {
         if (!TopicConfigs.effective(configs).isArchived()) {
             topic = topic.withArchive(TopicArchive.empty(topic.archive().id()));
         }
-        return with(topic, loads, partitionCount);
+        return with(topic, loads, partitionCount, leaderless);
     }
 
     TopicTable archived(TopicPartition partition, ArchiveHead head) {
         var topic = existing(partition.topicId());
-        return with(topic.withArchive(topic.archive().with(partition.partition(), head)), loads, partitionCount);
+        return with(
+                topic.withArchive(topic.archive().with(partition.partition(), head)),
+                loads,
+                partitionCount,
+                leaderless);
     }
 
-    private TopicTable with(TopicImage topic, BrokerLoads changedLoads, int count) {
-        return new TopicTable(topics.plus(topic.id(), topic), ids, namesByCollisionKey, changedLoads, count, deleted);
+    private TopicTable with(
+            TopicImage topic, BrokerLoads changedLoads, int count, TreePSet<TopicPartition> nowLeaderless) {
+        return new TopicTable(
+                topics.plus(topic.id(), topic), ids, namesByCollisionKey, changedLoads, count, deleted, nowLeaderless);
     }
 
     TopicImage existing(TopicId id) {
