@@ -20,7 +20,7 @@ import java.util.UUID;
 /// Remembers how the previous run of each broker ended. Below feature level 4 the metadata show only that a replica is
 /// no longer complete, not whether it lost its page cache or its disk.
 ///
-/// A controller that missed a registration assumes nothing about it.
+/// A controller that missed a registration assumes a crash, unless it has seen that life of the broker in service.
 final class BrokerReturns {
     /// @param powerCuts the page-cache partitions of which it was a complete replica when it lost power, each with the
     ///     leader epoch in which it has been leaderless since
@@ -28,12 +28,18 @@ final class BrokerReturns {
 
     private final Map<BrokerId, Return> returns = new HashMap<>();
     private final Set<BrokerId> starting = new HashSet<>();
+    /// The incarnation in which each broker was last seen in service.
+    private final Map<BrokerId, UUID> served = new HashMap<>();
 
     /// @param image from before the registration, which may still fail or be repeated
     void registers(MetadataImage image, RegisterBroker next) {
         var id = next.brokerId();
         var former = image.broker(id).orElse(null);
-        if (former == null || former.incarnation().equals(next.incarnation())) {
+        if (former == null) {
+            returns.put(id, new Return(next.incarnation(), false, Map.of()));
+            return;
+        }
+        if (former.incarnation().equals(next.incarnation())) {
             return;
         }
         var end = PreviousShutdown.of(image.state(), former, next);
@@ -70,7 +76,21 @@ final class BrokerReturns {
         }
     }
 
+    void asksToServe(MetadataImage image, BrokerId id) {
+        image.broker(id)
+                .filter(broker ->
+                        of(image, id).isEmpty() && !broker.incarnation().equals(served.get(id)))
+                .ifPresent(broker -> {
+                    returns.put(id, new Return(broker.incarnation(), true, Map.of()));
+                    starting.add(id);
+                });
+    }
+
     void follow(MetadataImage image) {
+        served.keySet().removeIf(id -> image.broker(id).isEmpty());
+        image.brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .forEach(broker -> served.put(broker.id(), broker.incarnation()));
         returns.keySet().removeIf(id -> image.broker(id).isEmpty());
         starting.removeIf(id -> !returns.containsKey(id) || (of(image, id).isPresent() && LogChoice.isLive(image, id)));
     }

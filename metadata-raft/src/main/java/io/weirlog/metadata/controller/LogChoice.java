@@ -56,8 +56,7 @@ final class LogChoice {
             return new Verdict.MayLead();
         }
         if (partition.leader().isPresent()) {
-            // A leader that does not answer may have crashed too, and is about to be fenced.
-            return mayLeadOnceReported(List.of(partition.leader().get()));
+            return againstLeader(replica, partition.leader().get());
         }
         var own = logs.get(replica);
         if (own == null) {
@@ -73,6 +72,17 @@ final class LogChoice {
         return logs.keySet().containsAll(complete) && Feature.ELECTIONS_COMPARE_LOGS.isIn(image.featureLevel())
                 ? againstOthers(ranked(complete).getFirst())
                 : mayLeadOnceReported(complete);
+    }
+
+    /// The replica may succeed this leader in the next epoch, and then followers cut their logs without a copy (R13).
+    /// A leader that does not answer may have crashed too, and is about to be fenced.
+    private Verdict againstLeader(BrokerId replica, BrokerId leader) {
+        var own = logs.get(replica);
+        var leaders = logs.get(leader);
+        if (own == null || leaders == null) {
+            return new Verdict.Waits();
+        }
+        return leaders.isAheadOf(own) ? new Verdict.Leaves() : new Verdict.MayLead();
     }
 
     /// A replica that is being added is left out: it may still have the log from before an earlier removal.

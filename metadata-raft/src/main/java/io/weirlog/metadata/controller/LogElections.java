@@ -50,6 +50,7 @@ public final class LogElections {
     /// Keeps one life of a broker fenced while some of its logs are not compared.
     private record Hold(BrokerEpoch epoch, long untilMillis, Set<TopicPartition> open) {}
 
+    private final long sessionMillis;
     private final long waitMillis;
     private final BrokerReturns returns = new BrokerReturns();
     private final Map<BrokerId, Hold> holds = new HashMap<>();
@@ -62,6 +63,7 @@ public final class LogElections {
     private long sweptMillis = Long.MIN_VALUE / 2;
 
     public LogElections(long sessionMillis) {
+        this.sessionMillis = sessionMillis;
         this.waitMillis = Math.min(sessionMillis, WAIT_MILLIS_MAX);
     }
 
@@ -77,6 +79,7 @@ public final class LogElections {
 
     /// Whether a broker that is ready to serve must stay fenced. The first call for a life begins its wait.
     public boolean holds(MetadataImage image, BrokerId id, long nowMillis) {
+        returns.asksToServe(image, id);
         if (!returns.isStartingAfterCrash(image, id)) {
             return false;
         }
@@ -87,7 +90,20 @@ public final class LogElections {
             hold = new Hold(epoch, nowMillis + waitMillis, new TreeSet<>(open));
             holds.put(id, hold);
         }
-        return nowMillis < hold.untilMillis() && !hold.open().isEmpty();
+        expire(image, hold, nowMillis);
+        return !hold.open().isEmpty();
+    }
+
+    /// A silent leader gets a session more, so that a dead one is fenced first. The epoch without a leader then makes
+    /// it keep the records that its successor lacks (R13).
+    private void expire(MetadataImage image, Hold hold, long nowMillis) {
+        if (nowMillis >= hold.untilMillis() + sessionMillis) {
+            hold.open().clear();
+        } else if (nowMillis >= hold.untilMillis()) {
+            hold.open()
+                    .removeIf(id ->
+                            image.partition(id).flatMap(PartitionImage::leader).isEmpty());
+        }
     }
 
     /// Begins the next round, if one is due.
@@ -123,9 +139,7 @@ public final class LogElections {
                                 .orElseThrow()
                                 .epoch()
                                 .equals(hold.getValue().epoch()));
-        holds.values().stream()
-                .filter(hold -> nowMillis >= hold.untilMillis())
-                .forEach(hold -> hold.open().clear());
+        holds.values().forEach(hold -> expire(image, hold, nowMillis));
     }
 
     private void sweep(MetadataImage image, long nowMillis) {
@@ -139,7 +153,7 @@ public final class LogElections {
         if (isNews) {
             scannedIndex = image.index();
             var found = new HashMap<TopicPartition, Long>();
-            partitions(image, partition -> partition.leader().isEmpty()).stream()
+            image.state().topics().leaderless().stream()
                     .filter(id -> isBackFromPowerFailure(image, id) || hasConsent(image, id))
                     .forEach(id -> found.put(id, leaderless.getOrDefault(id, nowMillis + waitMillis)));
             leaderless = found;

@@ -130,6 +130,88 @@ class LogElectionsTest {
         assertTrue(elections.holds(image(), TWO, nowMillis));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void aControllerThatMissedTheRegistrationsComparesTheLogs(int level) {
+        failAll(level, Map.of());
+        returns(ONE, 30);
+        returns(TWO, 60);
+        elections = new LogElections(WAIT_MILLIS);
+
+        assertEquals(Optional.of(TWO), leaderAfter(300));
+        assertFalse(LogChoice.isComplete(partition(), ONE));
+    }
+
+    @Test
+    void aBrokerThatWasSeenInServiceDoesNotWaitAgain() {
+        failAll(4, Map.of());
+        apply(Commands.unfence(1, epoch(ONE)));
+        elections = new LogElections(WAIT_MILLIS);
+        assertEquals(Optional.of(ONE), leaderAfter(100));
+        apply(Commands.fence(1, epoch(ONE)));
+
+        assertFalse(elections.holds(image(), ONE, nowMillis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 60})
+    void aCrashedReplicaSucceedsItsLeaderOnlyWithAllRecords(int end) {
+        failAll(4, Map.of());
+        report(TWO, 60, 60);
+        assertEquals(Optional.of(TWO), leaderAfter(100));
+        returns(ONE, end);
+        assertEquals(Optional.of(TWO), leaderAfter(300));
+        assertTrue(LogChoice.isLive(image(), ONE));
+
+        apply(Commands.fence(2, epoch(TWO)));
+
+        assertEquals(
+                end == 60 ? Optional.of(ONE) : Optional.empty(), partition().leader());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrashedReplicaOutwaitsTheSessionOfASilentLeader(boolean isDead) {
+        failAll(4, Map.of());
+        apply(Commands.unfence(2, epoch(TWO)));
+        returns(ONE, 30);
+        assertEquals(Optional.of(TWO), leaderAfter(WAIT_MILLIS + 500));
+        assertFalse(LogChoice.isLive(image(), ONE));
+
+        if (isDead) {
+            apply(Commands.fence(2, epoch(TWO)));
+        }
+
+        assertEquals(Optional.of(isDead ? ONE : TWO), leaderAfter(isDead ? 200 : WAIT_MILLIS));
+        assertTrue(LogChoice.isLive(image(), ONE));
+    }
+
+    @Test
+    void theWaitDoesNotRunOutWhileTheControllerIsInactive() {
+        failAll(4, Map.of());
+        returns(ONE, 30);
+        var clock = new ActiveClock(() -> nowMillis);
+        assertTrue(elections.holds(image(), ONE, clock.getAsLong()));
+
+        for (nowMillis = 60_000; elections.holds(image(), ONE, clock.getAsLong()); ) {
+            nowMillis += 50;
+        }
+
+        assertEquals(60_000 + WAIT_MILLIS - 250, nowMillis);
+    }
+
+    @Test
+    void theMetadataIndexThePartitionsWithoutALeader() {
+        failAll(4, Map.of());
+        assertEquals(List.of(id()), List.copyOf(state.topics().leaderless()));
+        apply(Commands.unfence(1, epoch(ONE)));
+        assertTrue(state.topics().leaderless().isEmpty());
+
+        apply(Commands.fence(1, epoch(ONE)));
+        apply(Commands.delete("t"));
+        assertTrue(state.topics().leaderless().isEmpty());
+    }
+
     @Test
     void oneSyncedReplicaSufficesAfterTheWait() {
         failAll(4, Map.of());

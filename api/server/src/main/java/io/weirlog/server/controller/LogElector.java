@@ -7,6 +7,7 @@ import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.controller.ActiveClock;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.LogElections;
 import io.weirlog.metadata.controller.LogEnd;
@@ -60,7 +61,7 @@ public final class LogElector {
         this.metadata = metadata;
         this.logs = logs;
         this.quorum = quorum;
-        this.nowMillis = nowMillis;
+        this.nowMillis = new ActiveClock(nowMillis);
     }
 
     /// See [LogElections#registers].
@@ -76,8 +77,10 @@ public final class LogElector {
 
     /// Begins a round if one is due. Only the active controller calls this.
     public synchronized void tick() {
+        // The clock must also advance during a round.
+        var now = nowMillis.getAsLong();
         if (round.isDone()) {
-            elections.nextSurvey(metadata.get(), nowMillis.getAsLong()).ifPresent(this::ask);
+            elections.nextSurvey(metadata.get(), now).ifPresent(this::ask);
         }
     }
 
