@@ -242,6 +242,27 @@ class TieredReplicasTest extends ThreeBrokers {
         awaitLogs(ALL, END + 2, END + 4);
     }
 
+    @Test
+    @Tag("long")
+    void aLogThatContradictsTheArchiveWaitsForRoomToBeKept() throws Exception {
+        write(ALL_BYTES);
+        controller().allowUncleanElections();
+        reachable.clear();
+        ALL.forEach(from -> ALL.forEach(transport(from)::cut));
+        leadAlone(THREE, 3);
+        leadAlone(ONE, 2);
+        controller().archive(0, END + 2, 2);
+
+        full.add(THREE);
+        controller().restartWith(List.of(THREE));
+        await(() -> localStart(THREE) != 0);
+        assertInstanceOf(PartitionView.Failed.class, view(THREE));
+
+        full.clear();
+        assertEquals(END + 2, leading(THREE).epochStart().value());
+        await(() -> !broker(THREE).disks().keptTails().isEmpty());
+    }
+
     private void leadAlone(BrokerId broker, int batches) throws Exception {
         controller().restartWith(List.of(broker));
         leading(broker);

@@ -289,14 +289,15 @@ public final class DiskFailureHandler {
         leaveIfFailed();
     }
 
-    /// As what it is by then. If it was elected meanwhile no better one was left, and leading takes no room by itself.
+    /// As what it is by then. If it was elected meanwhile no better one was left, and leading rarely takes room.
     private void resumeIfThereIsRoom() {
         var current = log.current();
         if (!awaitsRoom || current.isEmpty() || !published.isFailed() || roles.isLogBusy()) {
             return;
         }
         var openLog = current.get();
-        var needsNone = host.assignment().isLedBy(services.self()) && !openLog.isPoisoned();
+        var needsNone =
+                host.assignment().isLedBy(services.self()) && !openLog.isPoisoned() && roles.hasRoomToLead(openLog);
         var hasRoom = services.room().mayResume(openLog.directory())
                 && (awaitedBytes == 0 || services.room().mayWrite(openLog.directory(), awaitedBytes));
         if (!openLog.mayBeReopened() || (!needsNone && !hasRoom)) {

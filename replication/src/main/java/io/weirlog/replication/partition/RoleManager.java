@@ -143,7 +143,26 @@ final class RoleManager implements RoleContext {
         }
     }
 
+    /// Leading takes room only if the log must first be copied aside.
+    boolean hasRoomToLead(PartitionLog openLog) {
+        return openLog.tier().continuesArchive()
+                || !reachesArchiveEnd(host.assignment(), openLog)
+                || services.room().mayWrite(openLog.directory(), openLog.sizeBytes());
+    }
+
+    private static boolean reachesArchiveEnd(PartitionAssignment assignment, PartitionLog openLog) {
+        return openLog.logEndOffset().isAfter(openLog.logStartOffset())
+                && !openLog.logEndOffset().isBefore(assignment.archivedEnd());
+    }
+
     private void promote(PartitionAssignment promoted, PartitionLog openLog) {
+        if (!hasRoomToLead(openLog)) {
+            host.outOfRoom(
+                    "its disk has no space to keep " + openLog.sizeBytes()
+                            + " bytes that contradict the archive: it resumes " + PartitionView.Failed.UNTIL_ROOM,
+                    openLog.sizeBytes());
+            return;
+        }
         var continuesArchive = openLog.tier().continuesArchive();
         if (!continuesArchive) {
             published.know(openLog.logStartOffset());
@@ -175,8 +194,7 @@ final class RoleManager implements RoleContext {
                     openLog.logEndOffset(),
                     promoted.archivedEnd());
         }
-        if (openLog.logEndOffset().isAfter(openLog.logStartOffset())
-                && !openLog.logEndOffset().isBefore(promoted.archivedEnd())) {
+        if (reachesArchiveEnd(promoted, openLog)) {
             // The log is not merely behind the archive, so it has records of another history (R13).
             services.tails().keep(promoted.id().topicId(), openLog, openLog.logStartOffset(), KeptTails.Risk.UNSURE);
         }
