@@ -116,7 +116,7 @@ public class FollowerPartition {
     /// For how long after the last tick further ticks would do nothing but tell the time, unless another event
     /// comes. All but the last of them may be left out.
     public long restMillis() {
-        return isFollowing() ? Math.max(0, heardMillis + silenceMillisMax() - nowMillis) : 0;
+        return isFollowing() && !copy.needsTicks() ? Math.max(0, heardMillis + silenceMillisMax() - nowMillis) : 0;
     }
 
     private long silenceMillisMax() {
@@ -149,7 +149,17 @@ public class FollowerPartition {
             case FollowerEvent.Synced() -> acknowledge(effects);
             case FollowerEvent.Tick(var now) -> onTick(now, effects);
         }
+        if (isFollowing() && options.durability() != Durability.FSYNC) {
+            renewCopy(effects);
+        }
         return effects;
+    }
+
+    private void renewCopy(List<FollowerEffect> effects) {
+        if (copy.expireSync(nowMillis) && log.syncedEnd().isBefore(log.end())) {
+            copy.appended(leader.highWatermark());
+            effects.add(new FollowerEffect.SyncLog());
+        }
     }
 
     /// KAFKA-13207: what was meant for an earlier attempt must not touch the log.

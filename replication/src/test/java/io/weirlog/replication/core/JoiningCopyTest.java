@@ -73,6 +73,29 @@ class JoiningCopyTest {
     }
 
     @Test
+    void aFollowerThatHasNotJoinedSoonSyncsAgain() {
+        var follower = follower(PlainLog.EPOCH, false);
+        assertEquals(List.of("ack 10", "sync"), accept(follower, 100));
+        assertEquals(List.of("ack 100"), syncUpTo(follower, 100));
+        assertEquals(List.of("ack 110"), appendUpTo(follower, 110));
+
+        assertEquals(List.of("sync"), step(follower, new FollowerEvent.Tick(1_000)));
+        assertEquals(List.of("sync"), appendUpTo(follower, 120));
+        assertEquals(List.of(), step(follower, new FollowerEvent.Tick(3_000)));
+        assertEquals(List.of("ack 120"), syncUpTo(follower, 110), "a slow sync still lets it join");
+    }
+
+    @Test
+    void recordsThatArriveAfterAStallWaitForASync() {
+        var follower = follower(PlainLog.EPOCH, false);
+        assertEquals(List.of("ack 10", "sync"), accept(follower, 100));
+        assertEquals(List.of("ack 100"), syncUpTo(follower, 100));
+
+        assertEquals(List.of(), step(follower, new FollowerEvent.Tick(4_000)));
+        assertEquals(List.of("sync"), appendUpTo(follower, 900));
+    }
+
+    @Test
     void aCompleteReplicaWaitsForNoSync() {
         var follower = follower(PlainLog.EPOCH, true);
         assertEquals(List.of("ack 100"), accept(follower, 100));
