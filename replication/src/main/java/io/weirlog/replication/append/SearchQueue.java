@@ -9,6 +9,8 @@ import java.util.function.LongSupplier;
 /// the shard's other partitions wait for them. For the owner thread.
 public final class SearchQueue {
     static final int WAITING_MAX = 10_000;
+    /// Waiting batches hold memory that all appends of the broker share. A larger batch waits alone.
+    private static final long WAITING_BYTES_MAX = 8 << 20;
     /// Searches get one part in so many of the owner's time.
     private static final int TIME_PARTS = 5;
     /// A few searches may use the share of this period at once.
@@ -17,6 +19,7 @@ public final class SearchQueue {
     private final ArrayDeque<AppendPlan.Repeated> waiting = new ArrayDeque<>();
     private final LongSupplier nanoTime;
     private final Consumer<AppendPlan.Repeated> search;
+    private long waitingBytes;
     private long usedUntilNanos;
 
     /// @param search answers the append and closes its batch
@@ -28,21 +31,22 @@ public final class SearchQueue {
 
     /// Searches at once if the share allows it, and otherwise in a later [#tick].
     public void add(AppendPlan.Repeated repeated) {
-        if (waiting.size() == WAITING_MAX) {
+        if (waiting.size() == WAITING_MAX
+                || (!waiting.isEmpty() && waitingBytes + bytes(repeated) > WAITING_BYTES_MAX)) {
             timeOut(repeated);
         } else {
-            waiting.add(repeated);
+            put(repeated);
             searchWithinShare();
         }
     }
 
     public void tick(long nowNanos) {
         for (var left = waiting.size(); left > 0; left--) {
-            var repeated = waiting.remove();
+            var repeated = take();
             if (repeated.command().deadlineNanos() - nowNanos <= 0) {
                 timeOut(repeated);
             } else {
-                waiting.add(repeated);
+                put(repeated);
             }
         }
         searchWithinShare();
@@ -52,7 +56,7 @@ public final class SearchQueue {
         var nowNanos = nanoTime.getAsLong();
         while (!waiting.isEmpty() && usedUntilNanos - nowNanos < BURST_NANOS) {
             var begunNanos = nowNanos;
-            search.accept(waiting.remove());
+            search.accept(take());
             nowNanos = nanoTime.getAsLong();
             usedUntilNanos =
                     begunNanos + Math.max(0, usedUntilNanos - begunNanos) + TIME_PARTS * (nowNanos - begunNanos);
@@ -66,8 +70,23 @@ public final class SearchQueue {
     /// Answers all waiting appends without a search.
     public void drain(AppendResult.Unknown outcome) {
         while (!waiting.isEmpty()) {
-            waiting.remove().abandon(outcome);
+            take().abandon(outcome);
         }
+    }
+
+    private void put(AppendPlan.Repeated repeated) {
+        waiting.add(repeated);
+        waitingBytes += bytes(repeated);
+    }
+
+    private AppendPlan.Repeated take() {
+        var repeated = waiting.remove();
+        waitingBytes -= bytes(repeated);
+        return repeated;
+    }
+
+    private static int bytes(AppendPlan.Repeated repeated) {
+        return repeated.command().batch().length();
     }
 
     private static void timeOut(AppendPlan.Repeated repeated) {

@@ -23,8 +23,12 @@ class SearchQueueTest {
     });
 
     private void add(long deadlineNanos) {
-        var command = new AppendCommand(
-                Payload.of(ByteBuffer.allocate(100)), 1, Acks.ALL, Optional.empty(), deadlineNanos, abandoned::add);
+        add(deadlineNanos, ByteBuffer.allocate(100));
+    }
+
+    private void add(long deadlineNanos, ByteBuffer batch) {
+        var command =
+                new AppendCommand(Payload.of(batch), 1, Acks.ALL, Optional.empty(), deadlineNanos, abandoned::add);
         queue.add(new AppendPlan.Repeated(command, Optional.empty(), Offset.ZERO));
     }
 
@@ -38,6 +42,20 @@ class SearchQueueTest {
         }
         assertEquals(20, searches);
         assertEquals(List.of(), abandoned);
+    }
+
+    @Test
+    void largeBatchesReachTheBoundSoonerAndGiveTheirBytesBack() {
+        var batch = ByteBuffer.allocate(1 << 20);
+        add(SECOND);
+        for (var round = 0; round < 2; round++) {
+            for (var i = 0; i < 10; i++) {
+                add(SECOND, batch);
+            }
+            assertEquals(2, abandoned.size());
+            queue.tick(nowNanos);
+            abandoned.clear();
+        }
     }
 
     @Test

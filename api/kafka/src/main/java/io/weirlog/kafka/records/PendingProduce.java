@@ -115,13 +115,15 @@ final class PendingProduce {
                 case AppendResult.Repeated repeated
                 when repeated.reused().isPresent() -> {
                     failed(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-                    response.setErrorMessage("the producer has used this sequence for other records");
+                    response.setErrorMessage("the producer has used this sequence for other records, so these are not"
+                            + " stored: send them again with a new producer");
                 }
                 // A success could lose the batch, and a refusal would bring it back under a new epoch.
                 case AppendResult.Repeated repeated
                 when repeated.uncertain() -> {
                     failed(Errors.REQUEST_TIMED_OUT);
-                    response.setErrorMessage("the log no longer shows whether this batch was appended");
+                    response.setErrorMessage("the log no longer shows whether this batch was appended: send it again"
+                            + " with a new producer if a duplicate is better than a loss");
                 }
                 case AppendResult.Repeated repeated ->
                     repeated.first()
