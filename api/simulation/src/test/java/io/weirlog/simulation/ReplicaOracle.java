@@ -297,6 +297,7 @@ final class ReplicaOracle {
 
     /// R2 for all that could be elected cleanly.
     void checkInSync(TopicPartition id) {
+        cluster.comparisons.forgetCompared();
         var brokers = cluster.metadata.latest().brokers();
         var image = cluster.latestPartition(id);
         for (var replica : image.replicas()) {

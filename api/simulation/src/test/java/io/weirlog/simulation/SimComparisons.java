@@ -14,15 +14,15 @@ import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.directory.StorageFailures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// Tests the controller's comparison of logs with a loss that the broker itself cannot notice.
 final class SimComparisons {
     private final ClusterSim cluster;
-    private final Set<SimReplica> shortened = new HashSet<>();
+    /// Each with the metadata index at its loss. Later lives of its broker have higher epochs.
+    private final Map<SimReplica, Long> shortened = new HashMap<>();
 
     SimComparisons(ClusterSim cluster) {
         this.cluster = cluster;
@@ -44,12 +44,21 @@ final class SimComparisons {
 
     /// Notes that the replica starts with fewer records, and may count as complete until its log is compared.
     void expectShort(SimReplica replica) {
-        shortened.add(replica);
+        shortened.put(replica, cluster.metadata.latest().index());
+    }
+
+    /// A broker that has restarted and is in service has had its logs compared.
+    void forgetCompared() {
+        shortened.entrySet().removeIf(loss -> {
+            var broker =
+                    cluster.metadata.latest().brokers().get(loss.getKey().node().id());
+            return broker != null && !broker.fenced() && broker.epoch().value() > loss.getValue();
+        });
     }
 
     boolean mayBeShort(BrokerImage broker, TopicPartition id) {
         return broker.fenced()
-                && shortened.stream()
+                && shortened.keySet().stream()
                         .anyMatch(
                                 each -> each.id().equals(id) && each.node().id().equals(broker.id()));
     }

@@ -65,7 +65,12 @@ class ElectionByLogsTest {
                         "-c",
                         script,
                         folder.resolve("boot-" + id).toString()),
-                List.of("http.port=off", "broker.session.timeout.ms=5000", "reassignment.bytes.per.second=20000"));
+                List.of(
+                        // The replay of a journal would undo the damage to recent batches.
+                        "log.sync.journal.enable=false",
+                        "http.port=off",
+                        "broker.session.timeout.ms=5000",
+                        "reassignment.bytes.per.second=20000"));
         servers.launchController(CONTROLLER);
         start(1, 2);
         client = WeirlogClient.builder()
@@ -119,6 +124,30 @@ class ElectionByLogsTest {
     }
 
     @Test
+    void twoWrongBitsThatLookLikeATornWriteLoseNothing() throws Exception {
+        client.admin()
+                .createTopic(new NewTopic(SYNCED, 1, 2, Map.of("durability", SYNCED, "min.insync.replicas", "2")));
+        write(SYNCED, 0, 30, "");
+        var note = log(1, SYNCED).resolve("synced-offset");
+        var earlier = Files.readAllBytes(note);
+        write(SYNCED, 30, 60, " ".repeat(200));
+        crash();
+        // A power failure takes the latest notes of the synced offset with it.
+        Files.write(note, earlier);
+        var last = new StoredLog(log(1, SYNCED))
+                .batches(StoredLog.Age.ACTIVE)
+                .lastEntry()
+                .getValue();
+        last.flip(StoredLog.Field.VALUE, 0);
+        last.flip(StoredLog.Field.VALUE, 17);
+
+        start(1, 2);
+
+        assertServes(SYNCED, 60);
+        await(this::health, () -> health().isEmpty());
+    }
+
+    @Test
     void anUncleanElectionPrefersTheCopyOfAMoveToAnEmptyOriginal() throws Exception {
         client.admin().createTopic(new NewTopic(SYNCED, 1, 1, Map.of()));
         var source = partition(SYNCED).leader().orElseThrow().broker().value();
@@ -126,25 +155,32 @@ class ElectionByLogsTest {
         write(SYNCED, 0, 100, " ".repeat(50_000));
         var address = "--bootstrap-server=" + servers.address(target);
         weirlog("topic", "reassign", SYNCED, "--brokers=" + target, "--yes", "--no-wait", address);
-        var segment = log(target, SYNCED).resolve("0".repeat(20) + ".log");
-        await("a part of the copy", () -> Files.exists(segment) && Files.size(segment) > 0);
+        var copy = new StoredLog(log(target, SYNCED));
+        await(
+                "a part of the copy",
+                () -> Files.exists(copy.directory())
+                        && !copy.batches(StoredLog.Age.ACTIVE).isEmpty());
         servers.run(source).kill();
         delete(servers.dataDir(source));
         start(source);
         assertTrue(health().contains("broker " + source + " ends at offset 0, without"), this::health);
-        var copied =
-                new StoredLog(log(target, SYNCED)).batches(StoredLog.Age.ACTIVE).size();
+        var copied = copy.batches(StoredLog.Age.ACTIVE).size();
+        assertTrue(copied > 0, "the copy has lost its records");
         weirlog("topic", "elect-leaders", SYNCED, "--unclean", address);
         assertServes(SYNCED, copied);
     }
 
     /// The saved watermarks go too, as if the crash had come before their next checkpoint.
-    private void crashAndShortenTheFirst() throws Exception {
+    private void crash() throws Exception {
         for (var id : List.of(1, 2)) {
             servers.run(id).kill();
             delete(log(id, SYNCED).resolveSibling(WATERMARKS));
             delete(log(id, SYNCED).resolveSibling(WATERMARKS + ".tmp"));
         }
+    }
+
+    private void crashAndShortenTheFirst() throws Exception {
+        crash();
         for (var topic : List.of(SYNCED, CACHED)) {
             delete(log(1, topic));
             copy(folder.resolve(topic), log(1, topic));

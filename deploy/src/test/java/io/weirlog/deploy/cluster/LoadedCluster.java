@@ -51,7 +51,7 @@ final class LoadedCluster implements AutoCloseable {
     private final List<SmallDisk> disks = new ArrayList<>();
     private final LockstepLoad load;
     private int groups;
-    private boolean hasCrashed;
+    private boolean hasLateNode;
 
     /// @param settings more settings of each node, `key=value`
     LoadedCluster(Path folder, String... settings) {
@@ -135,13 +135,17 @@ final class LoadedCluster implements AutoCloseable {
                 client.admin()::checkHealth,
                 problems -> problems.stream()
                         .allMatch(problem -> problem.kind().endsWith("FLAPPING_REPLICAS")
-                                || (hasCrashed && problem.kind().equals("CUT_RECORDS"))));
+                                || (hasLateNode && problem.kind().equals("CUT_RECORDS"))));
     }
 
-    /// Kills all nodes. One that returns late cannot know whether its last records were acknowledged, so health may
-    /// report copies of them from now on. The reads still demand every acknowledged record from the partitions.
+    /// Starts a crashed node after the elections. It cannot know whether its last records were acknowledged, so health
+    /// may report copies of them from now on. The reads still demand every acknowledged record from the partitions.
+    void startLate(int node) throws Exception {
+        hasLateNode = true;
+        servers.start(node);
+    }
+
     void crash() throws InterruptedException {
-        hasCrashed = true;
         for (var node : NODES) {
             servers.run(node).kill();
         }
