@@ -49,6 +49,11 @@ record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
     }
 
     @Override
+    public boolean isLate(Path directory) {
+        return life.hangs().isLate();
+    }
+
+    @Override
     public ReplicationClock clock() {
         return life.clock();
     }

@@ -56,6 +56,10 @@ final class SimDisk {
         return late;
     }
 
+    boolean isLate() {
+        return watch.verdict().isFailed();
+    }
+
     void hang(Hang hang) {
         if (hung.isEmpty()) {
             hung = Optional.of(new Hung(hang, watch.begin(0)));

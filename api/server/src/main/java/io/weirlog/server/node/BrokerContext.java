@@ -25,6 +25,7 @@ final class BrokerContext {
     final NodeConfig config;
     final NodeIdentity identity;
     final BrokerMetadata metadata;
+    final BrokerDevices devices;
     final BrokerStorage storage;
     final ReplicaManager partitions;
     /// Runs tasks that may block.
@@ -53,6 +54,7 @@ final class BrokerContext {
             throws NodeStartException {
         this.identity = identity;
         this.metadata = metadata;
+        this.devices = devices;
         this.resources = resources;
         config = metadata.liveConfig().started();
         executor = dependencies.executor();

@@ -34,6 +34,9 @@ public interface BrokerDevices {
 
     long usableBytes(Path directory);
 
+    /// Whether the disk under a data directory has missed `disk.timeout.ms`, and has not recovered yet.
+    boolean isLate(Path directory);
+
     ReplicationClock clock();
 
     /// Returns the memory that batches are read into and written from.

@@ -144,7 +144,7 @@ final class StatusServices implements BrokerPart {
                 reserve,
                 broker.monitor.latencies(),
                 broker.metadata.liveConfig(),
-                broker.registry,
+                broker.devices::isLate,
                 timers));
         return new LocalObservations(
                 partitions, reserve, rates, broker.history, limits.connections().clients(), quotaUse, load, delayed);

@@ -122,6 +122,11 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
     }
 
     @Override
+    public boolean isLate(Path directory) {
+        return watchOf(directory).filter(watch -> watch.verdict().isFailed()).isPresent();
+    }
+
+    @Override
     public ReplicationClock clock() {
         return clock;
     }

@@ -1,6 +1,5 @@
 package io.weirlog.server.status;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.DiskLoad;
 import io.weirlog.internal.v1.LoadReport;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Measures this broker's disks, replicas, traffic and latency for rebalancing. Thread-safe.
@@ -33,7 +33,7 @@ public final class LocalLoad implements AutoCloseable {
     private final DiskReserve reserve;
     private final AppendLatencies latencies;
     private final LiveConfig config;
-    private final MeterRegistry registry;
+    private final Predicate<Path> isLate;
     private final ScheduledFuture<?> sampling;
     private final Map<TopicPartition, Rate> rates = new ConcurrentHashMap<>();
     /// Only the timer uses it.
@@ -56,13 +56,13 @@ public final class LocalLoad implements AutoCloseable {
             DiskReserve reserve,
             AppendLatencies latencies,
             LiveConfig config,
-            MeterRegistry registry,
+            Predicate<Path> isLate,
             ScheduledExecutorService timers) {
         this.partitions = partitions;
         this.reserve = reserve;
         this.latencies = latencies;
         this.config = config;
-        this.registry = registry;
+        this.isLate = isLate;
         sampling = Scheduler.every(Duration.ofSeconds(SAMPLE_SECONDS), timers, "load", this::sample);
     }
 
@@ -117,7 +117,7 @@ public final class LocalLoad implements AutoCloseable {
                         report.addDisksBuilder()
                                 .setPath(folder.toString())
                                 .setFailed(failure.isPresent())
-                                .setLate(VitalsReader.isLate(registry, folder.toString()))
+                                .setLate(isLate.test(folder))
                                 .setCordoned(partitions.disks().isCordoned(folder))));
         var byDevice = reserve.rooms().stream().collect(Collectors.groupingBy(room -> device(room.folder())));
         for (var sharing : byDevice.values()) {

@@ -82,11 +82,6 @@ public final class VitalsReader {
         return ages;
     }
 
-    static boolean isLate(MeterRegistry registry, String directory) {
-        return registry.find(DISK_LATE).tag("directory", directory).gauges().stream()
-                .anyMatch(gauge -> gauge.value() > 0);
-    }
-
     private Map<String, Long> lateDirectories() {
         var late = new HashMap<String, Long>();
         for (var gauge : registry.find(DISK_LATE).gauges()) {
