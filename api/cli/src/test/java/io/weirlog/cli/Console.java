@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// Runs commands within the test, and keeps what they printed.
 ///
@@ -20,6 +21,11 @@ public record Console(int code, String out, String err) {
         var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         int code = Main.run(Streams.of(in, out, err, false), arguments);
         return new Console(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    /// Returns the model of all commands and their options.
+    public static CommandSpec commands() {
+        return Main.commandLine(Streams.ofProcess()).getCommandSpec();
     }
 
     public List<String> lines() {

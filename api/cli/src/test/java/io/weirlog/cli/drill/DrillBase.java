@@ -1,0 +1,182 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.HealthProblem;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The frame of a drill: [#begin] a cluster under [Load], cause the loss, let the [Operator] follow the page, and
+/// [#assertRecovered].
+///
+/// Nodes run in this process. They stop without time to hand over their work, but they still close their files.
+@Timeout(180)
+abstract class DrillBase {
+    /// The topic of the manual's examples.
+    static final String ORDERS = "orders";
+
+    Path folder;
+    Operator operator;
+
+    @SuppressWarnings("NullAway.Init") // Each drill chooses its cluster.
+    TestCluster nodes;
+
+    @SuppressWarnings("NullAway.Init")
+    Topics topics;
+
+    @SuppressWarnings("NullAway.Init")
+    Load load;
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+
+    @BeforeEach
+    void readPages(@TempDir Path temporary, TestInfo test) throws IOException {
+        System.out.println("drill " + test.getDisplayName());
+        folder = temporary;
+        var drills = test.getTestMethod().orElseThrow().getAnnotationsByType(Drill.class);
+        operator = new Operator(folder, () -> nodes.clientAddresses(), drills);
+    }
+
+    /// Stops the clients and all nodes.
+    @AfterEach
+    void end() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.removeLast().close();
+        }
+    }
+
+    /// Describes a cluster. The load needs at least three nodes.
+    TestCluster cluster(int size, int controllers) {
+        return new TestCluster(folder, size, controllers)
+                .withFixedClientPorts()
+                .with(ConfigKeys.SHUTDOWN_GRACE, "0ms")
+                .with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "200ms");
+    }
+
+    void begin(TestCluster cluster) {
+        beginIdle(cluster);
+        load.start();
+        awaitHealthy();
+        assertFalse(topics.client().reassignments().ongoing().isEmpty(), "the move is in progress");
+    }
+
+    /// As [#begin], but the drill starts the load itself.
+    void beginIdle(TestCluster cluster) {
+        nodes = cluster.startAll();
+        topics = new Topics(nodes, WeirlogClient.connect(nodes.clientAddresses()));
+        load = new Load(topics);
+        opened.addAll(List.of(nodes, topics.client(), load));
+    }
+
+    /// Starts a node that cannot become ready before a later step.
+    CompletableFuture<Void> launch(int node) {
+        return CompletableFuture.runAsync(
+                () -> nodes.start(node), task -> Thread.ofPlatform().daemon().start(task));
+    }
+
+    void assertRefusesToStart(int node, String reason) {
+        assertContains(
+                assertThrows(CompletionException.class, () -> nodes.start(node)).toString(), reason);
+    }
+
+    /// Asserts that the load has lost nothing, and that all nodes and replicas return without a further command.
+    void assertRecovered() throws Exception {
+        load.finish();
+        awaitHealthy();
+        operator.assertAllRan();
+    }
+
+    /// Replicas count as flapping for ten minutes if a drill restarts their broker several times.
+    void awaitHealthy() {
+        await(
+                () -> health().toString(),
+                () -> health().stream().allMatch(problem -> problem.kind().equals("FLAPPING_REPLICAS")));
+    }
+
+    void awaitProblem(String kind) {
+        await(
+                () -> kind + " in " + health(),
+                () -> health().stream().anyMatch(problem -> problem.kind().equals(kind)));
+    }
+
+    private List<HealthProblem> health() {
+        return topics.client().admin().checkHealth();
+    }
+
+    Path dataDir(int node) {
+        return nodes.config(node).dataDir();
+    }
+
+    /// Returns the directory of partition 0, on a node without `data.dirs`.
+    Path log(int node, String topic) {
+        return dataDir(node).resolve("partitions/" + topic + "-0");
+    }
+
+    /// Returns the new place of the file or directory, where no node looks for it.
+    Path moveAway(Path path) throws IOException {
+        return Files.move(path, Files.createTempDirectory(folder, "away").resolve(path.getFileName()));
+    }
+
+    /// Stops the node, copies its data directory, starts it, and returns the copy.
+    Path copyOf(int node) throws IOException {
+        nodes.stop(node);
+        var original = dataDir(node);
+        var copy = Files.createTempDirectory(folder, "copy").resolve("data");
+        try (var files = Files.walk(original)) {
+            for (var file : files.toList()) {
+                Files.copy(file, copy.resolve(original.relativize(file)));
+            }
+        }
+        nodes.start(node);
+        awaitHealthy();
+        return copy;
+    }
+
+    /// Puts the copy in place of the directory, and returns the new place of the latter.
+    Path replace(Path directory, Path copy) throws IOException {
+        var former = moveAway(directory);
+        Files.move(copy, directory);
+        return former;
+    }
+
+    /// Returns the files below the directory whose names match, in the order of their paths. There must be one.
+    static List<Path> find(Path directory, String glob) throws IOException {
+        var matcher = directory.getFileSystem().getPathMatcher("glob:" + glob);
+        try (var files = Files.walk(directory)) {
+            var found = files.filter(file -> matcher.matches(file.getFileName()))
+                    .sorted()
+                    .toList();
+            assertFalse(found.isEmpty(), glob + " in " + directory);
+            return found;
+        }
+    }
+
+    /// Flips one bit in the first occurrence of the text.
+    static void damage(Path file, String text) throws IOException {
+        var bytes = Files.readAllBytes(file);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text)] ^= 8;
+        Files.write(file, bytes, StandardOpenOption.WRITE);
+    }
+
+    static void assertContains(String text, String part) {
+        assertTrue(text.contains(part), () -> "no '" + part + "' in: " + text);
+    }
+}

@@ -1,0 +1,125 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.cli.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// Runs the commands that a [Drill] declares, as the manual spells them, in this process. It confirms each question.
+final class Operator {
+    private static final CommandSpec COMMANDS = Console.commands();
+    private static final String BROKERS = "--bootstrap-server";
+
+    private final Path folder;
+    private final Supplier<String[]> brokers;
+    private final List<Section> sections = new ArrayList<>();
+    private final Map<String, String> linesByFirstWords = new TreeMap<>();
+    private final Set<String> done = new TreeSet<>();
+
+    /// @param folder holds the files of `<` and `>`
+    Operator(Path folder, Supplier<String[]> brokers, Drill... drills) throws IOException {
+        this.folder = folder;
+        this.brokers = brokers;
+        for (var drill : drills) {
+            var section = Section.at(drill.of());
+            sections.add(section);
+            for (var words : drill.runs()) {
+                var line = section.command(words);
+                assertEquals(line, linesByFirstWords.computeIfAbsent(words, _ -> line), "give more words");
+            }
+        }
+    }
+
+    /// Runs a declared command, which must succeed, and returns all that it printed.
+    ///
+    /// @param replacements pairs of a word of the page's command and the value in its place
+    String run(String firstWords, Object... replacements) throws IOException {
+        var result = attempt(firstWords, replacements);
+        assertEquals(0, result.code(), result::toString);
+        return result.out() + result.err();
+    }
+
+    /// As [#run], for a command that may fail.
+    Console attempt(String firstWords, Object... replacements) throws IOException {
+        var line = Objects.requireNonNull(linesByFirstWords.get(firstWords), "no @Drill declares " + firstWords);
+        var onPage = List.of(line.split(" "));
+        var words = new ArrayList<>(onPage);
+        for (int i = 0; i < replacements.length; i += 2) {
+            int at = onPage.indexOf(replacements[i].toString());
+            assertTrue(at >= 0, line + " lacks " + replacements[i]);
+            words.set(at, replacements[i + 1].toString());
+        }
+        done.add(firstWords);
+        var from = takeRedirection(words, "<");
+        var to = takeRedirection(words, ">");
+        var result = execute(from.isPresent() ? Files.readString(from.get()) : "yes\n", words);
+        if (to.isPresent()) {
+            Files.writeString(to.get(), result.out());
+        }
+        return result;
+    }
+
+    /// Repeats a declared command until it prints the text, and returns that output.
+    String awaitOutput(String firstWords, String text) throws IOException {
+        var outputs = new ArrayList<Console>();
+        await(() -> "'" + text + "' in " + outputs.getLast(), () -> {
+            outputs.add(attempt(firstWords));
+            return outputs.getLast().out().contains(text);
+        });
+        return outputs.getLast().out();
+    }
+
+    /// Runs a command that is not from the page, and answers no question.
+    Console improvise(String line) {
+        return execute("", List.of(line.split(" ")));
+    }
+
+    /// Returns the name of a file for a step by hand, if the sections still name that file.
+    String named(String file) {
+        assertTrue(sections.stream().anyMatch(section -> section.text().contains("`" + file + "`")), file);
+        return file;
+    }
+
+    void assertAllRan() {
+        assertEquals(linesByFirstWords.keySet(), done, "the declared commands");
+    }
+
+    private Optional<Path> takeRedirection(List<String> words, String sign) {
+        int at = words.indexOf(sign);
+        if (at < 0) {
+            return Optional.empty();
+        }
+        words.remove(at);
+        return Optional.of(folder.resolve(words.remove(at)));
+    }
+
+    private Console execute(String input, List<String> words) {
+        var command = COMMANDS;
+        for (var word : words) {
+            var subcommand = command.subcommands().get(word);
+            command = subcommand == null ? command : subcommand.getCommandSpec();
+        }
+        var arguments = new ArrayList<>(words);
+        if (command.findOption(BROKERS) != null) {
+            arguments.add(BROKERS + "=" + String.join(",", brokers.get()));
+        }
+        var result = Console.runWithInput(input, arguments.toArray(String[]::new));
+        System.out.println("$ weirlog " + String.join(" ", words));
+        (result.err() + result.out()).lines().limit(20).forEach(System.out::println);
+        return result;
+    }
+}

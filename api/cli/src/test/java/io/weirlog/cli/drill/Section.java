@@ -1,0 +1,57 @@
+package io.weirlog.cli.drill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// A part of a page of the manual, from a heading to the next one of any level.
+///
+/// @param link such as `disks.md#no-good-copy`
+record Section(String link, String text) {
+    private static final Path DOCS = Path.of("../../docs");
+    private static final Pattern COMMAND = Pattern.compile("(?m)(?<=`weirlog )[^`]+|(?<=^weirlog ).+");
+
+    static List<Section> allOf(String page) throws IOException {
+        return Pattern.compile("(?m)^##+ ")
+                .splitAsStream(Files.readString(DOCS.resolve(page)))
+                .skip(1)
+                .map(text -> new Section(page + "#" + anchor(text.substring(0, text.indexOf('\n'))), text))
+                .toList();
+    }
+
+    static Section at(String link) throws IOException {
+        return allOf(link.substring(0, link.indexOf('#'))).stream()
+                .filter(section -> section.link.equals(link))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the manual has no section " + link));
+    }
+
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    }
+
+    /// Returns the commands in code blocks and in the prose, without the word `weirlog`.
+    List<String> commands() {
+        return COMMAND.matcher(text.replace("\\\n", " "))
+                .results()
+                .map(found -> found.group().replaceAll("\\s+", " "))
+                .distinct()
+                .toList();
+    }
+
+    /// Returns the command that consists of these words, or else the only one that begins with them.
+    String command(String words) {
+        if (commands().contains(words)) {
+            return words;
+        }
+        var found =
+                commands().stream().filter(line -> line.startsWith(words + " ")).toList();
+        assertEquals(1, found.size(), () -> "commands of " + link + " that begin with '" + words + "': " + found);
+        return found.getFirst();
+    }
+}

@@ -1,0 +1,88 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.client.Consumer;
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.Isolation;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.Replicas;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// Writes numbers to topics with one partition, and reads them back.
+record Topics(TestCluster nodes, WeirlogClient client) {
+    static final Duration POLL = Duration.ofMillis(100);
+
+    /// @param replicas the first one leads
+    void create(String topic, Map<String, String> configs, Integer... replicas) {
+        var _ = nodes.node(replicas[0])
+                .admin()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .putAllConfigs(configs)
+                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(replicas)))
+                        .build());
+        await(
+                "the client finds " + topic,
+                () -> client.admin().listTopics().stream()
+                        .anyMatch(listed -> listed.name().equals(topic)));
+    }
+
+    /// Writes the numbers from `from` to before `to`, each in a batch of its own.
+    void write(String topic, int from, int to) {
+        write(topic, from, to, 0);
+    }
+
+    void write(String topic, int from, int to, int paddingBytes) {
+        try (var producer = client.producer()) {
+            for (var number : numbers(from, to)) {
+                producer.send(ProducerRecord.of(topic, number + " ".repeat(paddingBytes)))
+                        .join();
+            }
+        }
+    }
+
+    static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
+    }
+
+    /// Asserts that the topic has exactly these numbers, and that it stores the next one.
+    void assertContinues(String topic, int from, int to) {
+        write(topic, to, to + 1);
+        assertHolds(topic, Isolation.READ_COMMITTED, numbers(from, to + 1));
+    }
+
+    void assertHolds(String topic, Isolation isolation, List<String> values) {
+        var found = new ArrayList<String>();
+        try (var consumer = consumer(topic, isolation)) {
+            await(() -> topic + " ends with " + values.getLast() + ": " + found, () -> {
+                found.addAll(poll(consumer));
+                return found.contains(values.getLast()) && consumer.caughtUp();
+            });
+        }
+        assertEquals(values, found, topic);
+    }
+
+    Consumer consumer(String topic, Isolation isolation) {
+        return client.consumer(ConsumerOptions.builder()
+                .topic(topic)
+                .start(StartAt.earliest())
+                .isolation(isolation)
+                .build());
+    }
+
+    static List<String> poll(Consumer consumer) {
+        return consumer.poll(POLL).stream()
+                .map(record -> record.valueText().orElseThrow().strip())
+                .toList();
+    }
+}
